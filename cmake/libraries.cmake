@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # One library target for each module. The table in src/CMakeLists.txt is the allowed direction of dependencies, and
 # tests/support/check_includes.py checks every #include against it.
-find_package(tl-expected REQUIRED)
 find_package(nlohmann_json REQUIRED)
 find_package(range-v3 REQUIRED)
 find_package(CLI11 REQUIRED)
@@ -85,10 +84,10 @@ endfunction()
 function(ballast_api name library)
   add_library(ballast_${name} INTERFACE)
   add_library(Ballast::${name} ALIAS ballast_${name})
-  target_link_libraries(ballast_${name} INTERFACE tl::expected "$<LINK_ONLY:${archive_of_${library}}>")
+  target_link_libraries(ballast_${name} INTERFACE "$<LINK_ONLY:${archive_of_${library}}>")
   target_include_directories(ballast_${name} INTERFACE
     "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>" $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
-  target_compile_features(ballast_${name} INTERFACE cxx_std_20)
+  target_compile_features(ballast_${name} INTERFACE cxx_std_23)
   ballast_exported(ballast_${name} ${name})
 endfunction()
 

@@ -11,7 +11,7 @@ if(PROJECT_IS_TOP_LEVEL)
 endif()
 
 add_library(ballast_options INTERFACE)
-target_compile_features(ballast_options INTERFACE cxx_std_20)
+target_compile_features(ballast_options INTERFACE cxx_std_23)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # Ballast has no modules, and newer CMake would scan every source for them.
 target_include_directories(ballast_options INTERFACE "${PROJECT_SOURCE_DIR}/include" "${PROJECT_SOURCE_DIR}/src")

@@ -42,7 +42,7 @@ set(CPACK_DEBIAN_LIBRARIES_PACKAGE_NAME libballast-dev)
 set(CPACK_DEBIAN_LIBRARIES_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_LIBRARIES_PACKAGE_SHLIBDEPS OFF)
 set(CPACK_DEBIAN_LIBRARIES_DESCRIPTION "Static libraries, headers and the CMake package for programs that embed\nBallast's planners.")
-set(CPACK_DEBIAN_LIBRARIES_PACKAGE_DEPENDS "libfmt-dev, libexpected-dev, librange-v3-dev, nlohmann-json3-dev, libyaml-cpp-dev, \
+set(CPACK_DEBIAN_LIBRARIES_PACKAGE_DEPENDS "libfmt-dev, librange-v3-dev, nlohmann-json3-dev, libyaml-cpp-dev, \
 libcurl4-openssl-dev, libcli11-dev, libtomlplusplus-dev, zlib1g-dev")
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # Each module, with the modules and outside libraries that it may use. tests/support/check_includes.py reads this table. A search links no JSON,
 # YAML or option library, so it cannot parse or print.
-ballast_library(core core fmt::fmt tl::expected range-v3::range-v3)
+ballast_library(core core fmt::fmt range-v3::range-v3)
 ballast_library(plan plan ballast_core)
 ballast_library(doc doc ballast_core yaml-cpp tomlplusplus::tomlplusplus)
 ballast_library(report report ballast_plan ballast_doc)

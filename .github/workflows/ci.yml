@@ -28,7 +28,7 @@ jobs:
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
-      - run: brew install ninja fmt tl-expected range-v3 nlohmann-json yaml-cpp tomlplusplus cli11 fast_float
+      - run: brew install ninja fmt range-v3 nlohmann-json yaml-cpp tomlplusplus cli11 fast_float
       - run: cmake --preset release -DBALLAST_TESTS=OFF
       - run: cmake --build build/release --target kubectl-ballast hfdb htidb hplan
       - name: Plan the samples

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # Writes OUTPUT, which defines the set NAME of src/core/embedded.hpp with the content of FILES.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 set(rows "")
 foreach(file IN LISTS FILES)

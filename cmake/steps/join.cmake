@@ -2,7 +2,7 @@
 # Writes UNIT.cpp and UNIT-edited.cpp, which together include each of SOURCES once. cmake/unity.cmake explains the design.
 # SOURCES are relative to the working directory. UNIT.state lists the edited ones, and its time is that of the last run.
 # With ADAPTIVE off, no source counts as edited. With ISOLATED on, each source gets a namespace.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 include("${CMAKE_CURRENT_LIST_DIR}/../isolate.cmake")
 
 # Without git or a repository, the result is empty.

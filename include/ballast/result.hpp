@@ -3,9 +3,9 @@
 #pragma once
 
 #include <cstddef>
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 
 namespace ballast {
 
@@ -53,8 +53,8 @@ struct CodedText {
   friend bool operator==(const CodedText&, const CodedText&) = default;
 };
 
-/// A value or an error, with the interface of std::expected.
+/// A value or an error.
 template <class T>
-using Result = tl::expected<T, Error>;
+using Result = std::expected<T, Error>;
 
 }  // namespace ballast

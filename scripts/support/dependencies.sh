@@ -3,7 +3,7 @@
 # shellcheck shell=bash disable=SC2034 # The scripts that source this file use the lists.
 
 # Each entry is DEBIAN-PACKAGE=KIND:WHAT. The probe looks for the thing itself, so any source of it will do.
-library_packages=(libfmt-dev=header:fmt/format.h libexpected-dev=header:tl/expected.hpp librange-v3-dev=header:range/v3/version.hpp
+library_packages=(libfmt-dev=header:fmt/format.h librange-v3-dev=header:range/v3/version.hpp
   nlohmann-json3-dev=header:nlohmann/json.hpp libyaml-cpp-dev=header:yaml-cpp/yaml.h libcurl4-openssl-dev=header:curl/curl.h
   libcli11-dev=header:CLI/CLI.hpp libtomlplusplus-dev=header:toml++/toml.h zlib1g-dev=header:zlib.h)
 build_packages=("g++=command:${CXX:-c++}" cmake=command:cmake ninja-build=command:ninja "${library_packages[@]}")
@@ -44,7 +44,7 @@ is_present() {
       while read -r -d : directory; do
         [[ -z $directory || ! -f $directory/include/$what ]] || return 0
       done <<<"$prefixes:"
-      echo "#include <$what>" | ${CXX:-c++} -std=c++20 -x c++ -E - >/dev/null 2>&1 ;;
+      echo "#include <$what>" | ${CXX:-c++} -std=c++23 -x c++ -E - >/dev/null 2>&1 ;;
   esac
 }
 

@@ -21,7 +21,7 @@
 namespace ballast {
 namespace {
 
-using RawStatus = tl::expected<void, FileError>;
+using RawStatus = std::expected<void, FileError>;
 
 class Descriptor {
  public:
@@ -37,8 +37,8 @@ class Descriptor {
   int fd_;
 };
 
-tl::unexpected<FileError> failure(int error_number) {
-  return tl::unexpected<FileError>(FileError{error_number, error_number == EISDIR, false});
+std::unexpected<FileError> failure(int error_number) {
+  return std::unexpected<FileError>(FileError{error_number, error_number == EISDIR, false});
 }
 
 /// Device and number of each regular file that was read, once inputs are guarded.
@@ -58,15 +58,15 @@ void note_input(const struct stat& status) {
 }
 
 bool is_input(const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   return ::stat(path.c_str(), &status) == 0 &&
          inputs().files.contains({status.st_dev, status.st_ino});
 }
 
-tl::expected<std::string, FileError> read_all(int fd, std::size_t max_bytes,
-                                              bool is_guarded = true) {
+std::expected<std::string, FileError> read_all(int fd, std::size_t max_bytes,
+                                               bool is_guarded = true) {
   std::string content;
-  struct stat status {};
+  struct stat status{};
   if (::fstat(fd, &status) == 0) {
     if (S_ISDIR(status.st_mode)) return failure(EISDIR);
     if (is_guarded) note_input(status);
@@ -124,7 +124,7 @@ std::string resolved(std::string path) {
 class HeldSignals {
  public:
   HeldSignals() {
-    struct sigaction usual {};
+    struct sigaction usual{};
     usual.sa_handler = SIG_DFL;
     ::sigaction(SIGCHLD, &usual, &at_child_);
   }
@@ -134,7 +134,7 @@ class HeldSignals {
 
  private:
   BlockedSignals blocked_;
-  struct sigaction at_child_ {};
+  struct sigaction at_child_{};
 };
 
 /// Runs the work in a process of a session of its own, which ends it though this one be killed:
@@ -218,13 +218,13 @@ class NewFile {
 /// Mode and owner as a careful editor leaves them; false where the owner cannot be kept.
 bool take_over(int fd, const std::string& target, mode_t new_mode) {
   constexpr mode_t kPermissions = 0777U;
-  struct stat old {};
+  struct stat old{};
   if (::stat(target.c_str(), &old) != 0) {
     const mode_t mask = ::umask(0);
     ::umask(mask);
     return ::fchmod(fd, new_mode & ~mask) == 0;
   }
-  struct stat now {};
+  struct stat now{};
   if (::fstat(fd, &now) != 0) return false;
   const bool is_same = now.st_uid == old.st_uid && now.st_gid == old.st_gid;
   if (!is_same && ::fchown(fd, old.st_uid, old.st_gid) != 0) return false;
@@ -259,7 +259,7 @@ RawStatus replace_regular(const std::string& target, std::string_view content, m
 }
 
 bool is_not_regular(const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   return ::stat(path.c_str(), &status) == 0 && !S_ISREG(status.st_mode);
 }
 
@@ -279,15 +279,15 @@ Error describe_file_error(const std::string& path, const FileError& error) {
 
 void guard_inputs() { inputs().is_guarded = true; }
 
-tl::expected<std::string, FileError> read_file_up_to(const std::string& path,
-                                                     std::size_t max_bytes) {
+std::expected<std::string, FileError> read_file_up_to(const std::string& path,
+                                                      std::size_t max_bytes) {
   if (path == "-") return read_all(STDIN_FILENO, max_bytes);
   const Descriptor fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (fd.get() < 0) return failure(errno);
   return read_all(fd.get(), max_bytes);
 }
 
-tl::expected<std::string, FileError> read_file_raw(const std::string& path) {
+std::expected<std::string, FileError> read_file_raw(const std::string& path) {
   return read_file_up_to(path, std::string().max_size());
 }
 
@@ -299,10 +299,10 @@ Result<std::string> read_file(const std::string& path) {
 
 std::string read_earlier_output(const std::string& path) {
   constexpr std::size_t kMostBytes = std::size_t{64} << 20U;
-  struct stat file {};
+  struct stat file{};
   if (path == "-" || ::stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode)) return "";
   for (const int descriptor : {STDOUT_FILENO, STDERR_FILENO}) {
-    struct stat stream {};
+    struct stat stream{};
     if (::fstat(descriptor, &stream) == 0 && stream.st_dev == file.st_dev &&
         stream.st_ino == file.st_ino)
       return "";
@@ -311,11 +311,11 @@ std::string read_earlier_output(const std::string& path) {
   return fd.get() < 0 ? "" : read_all(fd.get(), kMostBytes, false).value_or("");
 }
 
-tl::expected<void, FileError> write_file_raw(const std::string& path, std::string_view content,
-                                             Readers readers) {
+std::expected<void, FileError> write_file_raw(const std::string& path, std::string_view content,
+                                              Readers readers) {
   const mode_t new_mode = readers == Readers::Owner ? 0600 : 0666;
   if (path == "-") return write_fully(STDOUT_FILENO, content);
-  if (is_input(path)) return tl::unexpected(FileError{EEXIST, false, true});
+  if (is_input(path)) return std::unexpected(FileError{EEXIST, false, true});
   if (is_not_regular(path)) return write_through(path, content, new_mode);
   const std::string target = resolved(path);
   if (!is_writable_or_new(target)) return failure(errno);
@@ -329,7 +329,7 @@ tl::expected<void, FileError> write_file_raw(const std::string& path, std::strin
 }
 
 Status check_writable(const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   if (is_input(path)) return fail(describe_file_error(path, {EEXIST, false, true}));
   if (::stat(path.c_str(), &status) == 0 && S_ISDIR(status.st_mode))
     return fail(describe_file_error(path, {EISDIR, true, false}));

@@ -28,11 +28,11 @@ void guard_inputs();
 Result<std::string> read_file(const std::string& path);
 
 /// As read_file, for callers with words of their own.
-tl::expected<std::string, FileError> read_file_raw(const std::string& path);
+std::expected<std::string, FileError> read_file_raw(const std::string& path);
 
 /// Like read_file_raw, but fails with EFBIG as soon as the file exceeds `max_bytes`.
-tl::expected<std::string, FileError> read_file_up_to(const std::string& path,
-                                                     std::size_t max_bytes);
+std::expected<std::string, FileError> read_file_up_to(const std::string& path,
+                                                      std::size_t max_bytes);
 
 /// The error as a message that names the file.
 Error describe_file_error(const std::string& path, const FileError& error);
@@ -55,8 +55,8 @@ enum class Readers : std::uint8_t {
 Status write_file(const std::string& path, std::string_view content,
                   Readers readers = Readers::Owner);
 /// The same for the Ganeti tools, which have the messages and the file modes of htools.
-tl::expected<void, FileError> write_file_raw(const std::string& path, std::string_view content,
-                                             Readers readers = Readers::ByUmask);
+std::expected<void, FileError> write_file_raw(const std::string& path, std::string_view content,
+                                              Readers readers = Readers::ByUmask);
 
 /// Fails if `path` is a directory, a read-only file, or an input of this run (see guard_inputs).
 /// It writes nothing, so a caller can check several files before it replaces the first.

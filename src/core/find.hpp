@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <functional>
 
+#include "core/contains.hpp"
+
 namespace ballast {
 
 /// The first element that satisfies `predicate`, or null.
@@ -18,12 +20,6 @@ constexpr auto* find_where(Range& range, Predicate predicate) {
 template <class Range, class T, class Projection>
 constexpr auto* find_by(Range& range, const T& value, Projection projection) {
   return find_where(range, [&](const auto& one) { return std::invoke(projection, one) == value; });
-}
-
-/// std::ranges::contains of C++23, with a projection.
-template <class Range, class T, class Projection>
-constexpr bool contains(const Range& range, const T& value, Projection projection) {
-  return find_by(range, value, projection) != nullptr;
 }
 
 }  // namespace ballast

@@ -28,11 +28,11 @@ namespace {
 constexpr std::size_t kDefaultInputLimitMib = 512;
 constexpr unsigned kMibShift = 20;
 
-tl::unexpected<FileError> rejected(std::string cause) {
-  return tl::unexpected(FileError{EINVAL, false, false, std::move(cause)});
+std::unexpected<FileError> rejected(std::string cause) {
+  return std::unexpected(FileError{EINVAL, false, false, std::move(cause)});
 }
 
-tl::expected<std::size_t, FileError> input_limit_mib() {
+std::expected<std::size_t, FileError> input_limit_mib() {
   const char* variable = std::getenv("BALLAST_MAX_INPUT_MIB");
   const std::string_view text = variable == nullptr ? "" : variable;
   if (text.empty()) return kDefaultInputLimitMib;
@@ -43,9 +43,9 @@ tl::expected<std::size_t, FileError> input_limit_mib() {
   return mib;
 }
 
-tl::expected<std::string, FileError> read_and_decode(const std::string& path) {
+std::expected<std::string, FileError> read_and_decode(const std::string& path) {
   const auto limit_mib = input_limit_mib();
-  if (!limit_mib) return tl::unexpected(limit_mib.error());
+  if (!limit_mib) return std::unexpected(limit_mib.error());
   auto bytes = read_file_up_to(path, *limit_mib << kMibShift);
   if (!bytes && bytes.error().error_number == EFBIG) {
     return rejected(fmt::format(
@@ -61,7 +61,7 @@ using FileIdentity = std::pair<dev_t, ino_t>;
 
 /// The identity of a file that can be read only once; nothing for any other file.
 std::optional<FileIdentity> stream_identity(const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   const bool is_standard_input = path == "-";
   const int failed =
       is_standard_input ? ::fstat(STDIN_FILENO, &status) : ::stat(path.c_str(), &status);
@@ -71,11 +71,11 @@ std::optional<FileIdentity> stream_identity(const std::string& path) {
 
 }  // namespace
 
-tl::expected<std::string, FileError> read_input_raw(const std::string& path) {
+std::expected<std::string, FileError> read_input_raw(const std::string& path) {
   const auto stream = stream_identity(path);
   if (!stream) return read_and_decode(path);
   static std::mutex mutex;
-  static std::map<FileIdentity, tl::expected<std::string, FileError>> streams;
+  static std::map<FileIdentity, std::expected<std::string, FileError>> streams;
   const std::scoped_lock lock(mutex);
   auto known = streams.find(*stream);
   if (known == streams.end()) known = streams.emplace(*stream, read_and_decode(path)).first;
@@ -91,7 +91,7 @@ Result<std::string> read_input(const std::string& path) {
 namespace {
 
 using namespace std::literals;
-using Decoded = tl::expected<std::string, std::string>;
+using Decoded = std::expected<std::string, std::string>;
 
 constexpr std::string_view kGzipMagic = "\x1f\x8b";
 constexpr std::string_view kUtf8Bom = "\xef\xbb\xbf";
@@ -116,7 +116,7 @@ Decoded gunzip(std::string bytes, std::size_t max_bytes) {
   constexpr int kGzipOnly = 16;
   z_stream stream{};
   if (inflateInit2(&stream, MAX_WBITS + kGzipOnly) != Z_OK)
-    return tl::unexpected("there is not enough memory to decompress the file"s);
+    return std::unexpected("there is not enough memory to decompress the file"s);
   const std::unique_ptr<z_stream, int (*)(z_streamp)> closer(&stream, inflateEnd);
   std::string text;
   std::array<char, 1U << 16U> buffer{};
@@ -128,13 +128,13 @@ Decoded gunzip(std::string bytes, std::size_t max_bytes) {
     stream.next_out = reinterpret_cast<Bytef*>(buffer.data());
     stream.avail_out = buffer.size();
     const int status = inflate(&stream, Z_NO_FLUSH);
-    if (status == Z_BUF_ERROR) return tl::unexpected("the gzip data is truncated"s);
+    if (status == Z_BUF_ERROR) return std::unexpected("the gzip data is truncated"s);
     if (status != Z_OK && status != Z_STREAM_END)
-      return tl::unexpected("the gzip data is damaged"s);
+      return std::unexpected("the gzip data is damaged"s);
     offset += offered - stream.avail_in;
     const std::size_t produced = buffer.size() - stream.avail_out;
     if (produced > max_bytes - text.size()) {
-      return tl::unexpected(
+      return std::unexpected(
           fmt::format("the decompressed file exceeds the input limit of {} MiB; "
                       "BALLAST_MAX_INPUT_MIB raises it",
                       max_bytes >> 20U));
@@ -147,7 +147,7 @@ Decoded gunzip(std::string bytes, std::size_t max_bytes) {
 }
 
 Decoded utf16_to_utf8(std::string_view bytes, bool is_big_endian) {
-  if (bytes.size() % 2 != 0) return tl::unexpected("the UTF-16 text ends in half a character"s);
+  if (bytes.size() % 2 != 0) return std::unexpected("the UTF-16 text ends in half a character"s);
   const auto unit = [&](std::size_t at) -> char32_t {
     const char32_t first = static_cast<unsigned char>(bytes[at]);
     const char32_t second = static_cast<unsigned char>(bytes[at + 1]);
@@ -162,8 +162,8 @@ Decoded utf16_to_utf8(std::string_view bytes, bool is_big_endian) {
       at += 2;
       code = 0x10000U + ((code & 0x3FFU) << 10U) + (unit(at) & 0x3FFU);
     } else if ((code & 0xF800U) == 0xD800U) {
-      return tl::unexpected(fmt::format("line {} of the UTF-16 text has an unpaired surrogate",
-                                        std::ranges::count(text, '\n') + 1));
+      return std::unexpected(fmt::format("line {} of the UTF-16 text has an unpaired surrogate",
+                                         std::ranges::count(text, '\n') + 1));
     }
     append_utf8(text, code);
   }
@@ -182,7 +182,7 @@ bool alternates_with_zeros(std::string_view bytes, std::size_t zero_parity) {
 
 Decoded to_utf8(std::string bytes) {
   for (const auto& [magic, cause] : kUnsupportedFormats) {
-    if (bytes.starts_with(magic)) return tl::unexpected(std::string(cause));
+    if (bytes.starts_with(magic)) return std::unexpected(std::string(cause));
   }
   if (bytes.starts_with("\xff\xfe") || alternates_with_zeros(bytes, 1))
     return utf16_to_utf8(bytes, false);

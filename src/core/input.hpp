@@ -13,7 +13,7 @@ namespace ballast {
 /// Decompresses gzip, converts UTF-16 to UTF-8, drops a byte order mark and converts CRLF to LF.
 /// Fails with the cause if the bytes are damaged, are in a format that is recognized but not
 /// supported, or decompress to more than `max_bytes`.
-tl::expected<std::string, std::string> decode_input(std::string bytes, std::size_t max_bytes);
+std::expected<std::string, std::string> decode_input(std::string bytes, std::size_t max_bytes);
 
 /// Reads and decodes a file of at most 512 MiB; the environment variable BALLAST_MAX_INPUT_MIB sets
 /// another limit. "-" is standard input. A pipe is read once and its text is kept, so a second call
@@ -21,6 +21,6 @@ tl::expected<std::string, std::string> decode_input(std::string bytes, std::size
 Result<std::string> read_input(const std::string& path);
 
 /// Like read_input, for callers that word their own errors.
-tl::expected<std::string, FileError> read_input_raw(const std::string& path);
+std::expected<std::string, FileError> read_input_raw(const std::string& path);
 
 }  // namespace ballast

@@ -14,10 +14,10 @@ namespace ballast {
 using Status = Result<void>;
 
 /// Use: `return fail("...");` in a function that returns Result<T>.
-inline tl::unexpected<Error> fail(std::string message, Place place = {}) {
-  return tl::unexpected<Error>(Error{std::move(message), std::move(place), Fault::Input});
+inline std::unexpected<Error> fail(std::string message, Place place = {}) {
+  return std::unexpected<Error>(Error{std::move(message), std::move(place), Fault::Input});
 }
-inline tl::unexpected<Error> fail(Error error) { return tl::unexpected<Error>(std::move(error)); }
+inline std::unexpected<Error> fail(Error error) { return std::unexpected<Error>(std::move(error)); }
 
 /// `text` in double quotes, cut after 60 characters with "...", control characters and invalid
 /// UTF-8 as \xNN: fit for one line. An object, as a function would lose against std::quoted

@@ -23,8 +23,8 @@ using doc::Tree;
 
 using Texts = std::map<std::string, std::string>;
 
-tl::unexpected<Error> wrong_kind(std::string_view path, const Tree& node,
-                                 std::string_view expected) {
+std::unexpected<Error> wrong_kind(std::string_view path, const Tree& node,
+                                  std::string_view expected) {
   const std::string shown = node.is_scalar() && !node.is_null()
                                 ? quoted_value(node.text())
                                 : std::string(to_string(node.kind()));

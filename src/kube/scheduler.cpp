@@ -240,9 +240,9 @@ PodTies Scheduler::ties_of(const Placements& placements, const PodRules& pod) co
   return ties;
 }
 
-tl::expected<std::vector<Binding>, Unschedulable> Scheduler::place(Placements& placements,
-                                                                   const Change& change,
-                                                                   std::uint64_t strategy) const {
+std::expected<std::vector<Binding>, Unschedulable> Scheduler::place(Placements& placements,
+                                                                    const Change& change,
+                                                                    std::uint64_t strategy) const {
   if (change.pods.empty()) return {};
   const std::vector<Machine>& nodes = state_->nodes;
   NodeChooser chooser(nodes, placements.loads, *ranks_, change.policy, strategy,
@@ -262,7 +262,7 @@ tl::expected<std::vector<Binding>, Unschedulable> Scheduler::place(Placements& p
       if (!pod->priority_class.empty())
         reason +=
             fmt::format("; preemption by priority class {} is not modelled", pod->priority_class);
-      return tl::unexpected(Unschedulable{pod->name, std::move(reason)});
+      return std::unexpected(Unschedulable{pod->name, std::move(reason)});
     }
     const std::size_t node = *chosen;
     const auto match = placements.volumes.match(placements.volumes.claims_of(*pod), node);
@@ -276,7 +276,7 @@ tl::expected<std::vector<Binding>, Unschedulable> Scheduler::place(Placements& p
   return bindings;
 }
 
-tl::expected<std::vector<Binding>, Unschedulable> Scheduler::schedule(
+std::expected<std::vector<Binding>, Unschedulable> Scheduler::schedule(
     const std::vector<PodPointer>& pods, const SchedulingPolicy& policy) {
   if (pods.empty()) return {};
   const bool is_first = !start_;

@@ -72,8 +72,8 @@ class Scheduler {
 
   /// Schedules the pods in order. Each replaces the pod of the same name, as in a rolling update.
   /// If one of them finds no node, nothing changes.
-  tl::expected<std::vector<Binding>, Unschedulable> schedule(const std::vector<PodPointer>& pods,
-                                                             const SchedulingPolicy& policy);
+  std::expected<std::vector<Binding>, Unschedulable> schedule(const std::vector<PodPointer>& pods,
+                                                              const SchedulingPolicy& policy);
 
   /// Null if the node or the pod is not known.
   [[nodiscard]] const Machine* node(const std::string& name) const;
@@ -115,9 +115,9 @@ class Scheduler {
   void add_daemon_sets();
   void remember_start();
   void assume(CodedText assumption);
-  tl::expected<std::vector<Binding>, Unschedulable> place(Placements& placements,
-                                                          const Change& change,
-                                                          std::uint64_t strategy) const;
+  std::expected<std::vector<Binding>, Unschedulable> place(Placements& placements,
+                                                           const Change& change,
+                                                           std::uint64_t strategy) const;
   [[nodiscard]] PodTies ties_of(const Placements& placements, const PodRules& pod) const;
   /// Repeats all changes on `placements`. Returns the first pod that finds no node, or null.
   PodPointer replay(Placements& placements, std::uint64_t strategy) const;

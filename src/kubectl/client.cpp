@@ -21,8 +21,8 @@ bool mentions(std::string_view text, std::string_view part) {
   return text.find(part) != std::string_view::npos;
 }
 
-tl::unexpected<Failure> other_failure(std::string message) {
-  return tl::unexpected(Failure{Failure::Kind::Other, std::move(message)});
+std::unexpected<Failure> other_failure(std::string message) {
+  return std::unexpected(Failure{Failure::Kind::Other, std::move(message)});
 }
 
 /// A line of kubectl's own log, such as "E0102 15:04:05.000000 ...". It repeats the final error.
@@ -195,8 +195,8 @@ Reply<repo::ProcessEnd> Client::run(repo::Process process) {
 
 Reply<void> Client::call(repo::Process process, bool forwards_warnings) {
   const auto end = run(std::move(process));
-  if (!end) return tl::unexpected(end.error());
-  if (!end->succeeded) return tl::unexpected(failure_of(end->errors));
+  if (!end) return std::unexpected(end.error());
+  if (!end->succeeded) return std::unexpected(failure_of(end->errors));
   for (const std::string_view line : split(end->errors, '\n')) {
     constexpr std::string_view kWarning = "Warning: ";
     if (!forwards_warnings || !line.starts_with(kWarning)) continue;
@@ -213,7 +213,7 @@ Reply<Objects> Client::call_for_objects(Words arguments) {
   std::string output;
   const auto done = call(
       {command_line(std::move(arguments)), [&](std::string_view bytes) { output += bytes; }}, true);
-  if (!done) return tl::unexpected(done.error());
+  if (!done) return std::unexpected(done.error());
   auto documents = doc::parse_json(output, "the output of kubectl");
   if (!documents) return other_failure(to_string(documents.error()));
   return kube::flatten_lists(std::move(*documents));
@@ -233,7 +233,7 @@ Reply<void> Client::call_for_items(const Words& arguments,
   auto done =
       call({command_line(arguments), [&](std::string_view bytes) { splitter.feed(bytes); }}, false);
   if (!done || (is_valid && splitter.is_complete())) return done;
-  return tl::unexpected(invalid_list(arguments[0], arguments[1]));
+  return std::unexpected(invalid_list(arguments[0], arguments[1]));
 }
 
 Reply<void> Client::list(const Words& arguments, const std::function<void(doc::Tree)>& take,
@@ -248,7 +248,7 @@ Reply<Objects> Client::list(const Words& arguments) {
   Objects objects;
   const auto done =
       list(arguments, [&](doc::Tree object) { objects.push_back(std::move(object)); });
-  if (!done) return tl::unexpected(done.error());
+  if (!done) return std::unexpected(done.error());
   return objects;
 }
 
@@ -268,7 +268,7 @@ Reply<void> Client::list_texts(
   const auto feed = [&](std::string_view bytes) { splitter.feed(bytes); };
   auto done = call({command_line(arguments), feed, {}, time_limit}, false);
   if (!done || (is_valid && splitter.is_complete())) return done;
-  return tl::unexpected(invalid_list(arguments[0], arguments[1]));
+  return std::unexpected(invalid_list(arguments[0], arguments[1]));
 }
 
 Listing Client::list_in(const std::set<std::string>& namespaces, const Words& arguments,
@@ -306,7 +306,7 @@ Reply<Words> Client::resources(const std::string& group) {
                           [&](std::string_view bytes) { output += bytes; }},
                          false);
   // kubectl also fails if only an unrelated API group is unavailable.
-  if (!done && output.empty()) return tl::unexpected(done.error());
+  if (!done && output.empty()) return std::unexpected(done.error());
   Words names;
   for (const std::string_view line : split(output, '\n')) {
     if (!line.empty()) names.emplace_back(line);
@@ -345,11 +345,11 @@ Reply<Printed> Client::exec(const std::string& pod, const std::string& container
   std::string output;
   const auto end =
       run({command_line(words), [&](std::string_view bytes) { output += bytes; }, {}, kTimeLimit});
-  if (!end) return tl::unexpected(end.error());
-  if (end->has_timed_out) return tl::unexpected(Failure{Failure::Kind::TimedOut, end->errors});
+  if (!end) return std::unexpected(end.error());
+  if (end->has_timed_out) return std::unexpected(Failure{Failure::Kind::TimedOut, end->errors});
   // pd-ctl prints its errors on standard output, and fdbcli prints them on either stream.
   const std::string both = end->errors + "\n" + output;
-  if (!end->succeeded) return tl::unexpected(failure_of(both));
+  if (!end->succeeded) return std::unexpected(failure_of(both));
   const bool is_silent = both.find_first_not_of(" \n") == std::string::npos;
   return Printed{std::move(output), is_silent ? "no output" : one_line(both)};
 }
@@ -365,7 +365,7 @@ Reply<std::string> Client::kustomize(const std::string& directory) {
   auto end = run({{"kubectl", "kustomize", "--", directory}, collect});
   if (!end) end = run({{"kustomize", "build", "--", directory}, collect});
   if (!end) return other_failure("a kustomization needs kubectl or kustomize in PATH; install one");
-  if (!end->succeeded) return tl::unexpected(failure_of(end->errors));
+  if (!end->succeeded) return std::unexpected(failure_of(end->errors));
   return output;
 }
 

@@ -32,7 +32,7 @@ struct Failure {
 };
 
 template <class T>
-using Reply = tl::expected<T, Failure>;
+using Reply = std::expected<T, Failure>;
 
 using Keys = std::span<const std::string_view>;
 

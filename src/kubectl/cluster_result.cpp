@@ -220,7 +220,7 @@ Result<ClusterResult> ask_planner(const Options& options, const Capture& capture
     return fail(saved.error());
 
   auto call = options.planners.call(capture.kind->owner, cluster);
-  if (!call) return ClusterResult{tl::unexpected(call.error())};
+  if (!call) return ClusterResult{std::unexpected(call.error())};
   engine::Request request = call->request;
   request.comparison = comparison_of(options, whole);
   // A comparison cannot take stages, so its route has only their options.

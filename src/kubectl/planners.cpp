@@ -120,7 +120,7 @@ operators::Program Planners::program(Operator owner) const {
 engine::OrErrors<Planners::Call> Planners::call(Operator owner,
                                                 const ClusterOptions& cluster) const {
   const Planner& own = planner(owner);
-  if (!own.parsed) return tl::unexpected(own.parsed.error());
+  if (!own.parsed) return std::unexpected(own.parsed.error());
 
   operators::Frontend frontend = own.frontend;
   engine::Drain& drain = frontend.settings.drain;
@@ -137,7 +137,7 @@ engine::OrErrors<Planners::Call> Planners::call(Operator owner,
   // A roll asks each database only to join the pool.
   const bool is_roll = own.parsed->command == "roll";
   auto request = frontend.request(is_roll ? "" : own.parsed->command);
-  if (!request) return tl::unexpected(request.error());
+  if (!request) return std::unexpected(request.error());
   if (is_roll) request->question = engine::JoinPool();
   return Call{std::move(frontend), std::move(*request), *own.parsed};
 }

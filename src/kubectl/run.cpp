@@ -112,9 +112,7 @@ class PluginRun {
         streams_(streams) {}
 
   Result<int> run() {
-    if (options_.is_roll())
-      return run_roll(
-          options_, [this] { return pool(); }, client_, streams_);
+    if (options_.is_roll()) return run_roll(options_, [this] { return pool(); }, client_, streams_);
     if (Status read = read_clusters(); !read) return fail(read.error());
     if (captures_.empty() && options_.wants_one_cluster() && options_.selects_by_node())
       return fail("no TiDB or FoundationDB pod runs on " + options_.drained_text());
@@ -186,9 +184,8 @@ class PluginRun {
 
   Status find_captures() {
     const auto kustomize = [&](const std::string& directory) {
-      return client_.kustomize(directory).map_error([](const Failure& one) {
-        return Error{one.message, {}};
-      });
+      return client_.kustomize(directory).transform_error(
+          [](const Failure& one) { return Error{one.message, {}}; });
     };
     if (Status read = repo::read_revisions(options_, kustomize, reading_); !read) return read;
     if (!reading_.both.warning.empty())
@@ -371,7 +368,7 @@ class PluginRun {
     }
 
     if (const auto written = frontend.output(streams_).write_files(*result.answer); !written)
-      result.answer = tl::unexpected(written.error());
+      result.answer = std::unexpected(written.error());
   }
 
   /// A deleted cluster has no plan, so the files may still be those of an earlier run.

@@ -278,7 +278,7 @@ bool File::is_bulk() {
 std::string File::bytes() {
   if (is_external() || is_bulk()) return "";
   const auto described = [&](const FileError& one) { return describe_file_error(location_, one); };
-  auto read = blob_.empty() ? read_file_up_to(location_, kMostFileBytes).map_error(described)
+  auto read = blob_.empty() ? read_file_up_to(location_, kMostFileBytes).transform_error(described)
                             : git(location_, {"cat-file", "blob", blob_});
   if (!read) error_ = std::make_unique<Error>(read.error());
   is_bulk_ = read && read->size() > kBulkBytes && !mentions_in(*read).any();

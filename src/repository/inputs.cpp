@@ -333,7 +333,7 @@ Result<Inputs> read_inputs(const Request& options, const Kustomizer& kustomize, 
     auto found = git_checkouts(options.base);
     if (!found) return fail(found.error());
     both = std::move(*found);
-    return paths_in_checkout(options, both).map([](const Words& paths) {
+    return paths_in_checkout(options, both).transform([](const Words& paths) {
       return Inputs{{{}, paths}, {{}, paths}};
     });
   }

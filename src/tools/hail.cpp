@@ -54,16 +54,16 @@ OrExit<ganeti::Snapshot> choose_cluster(ganeti::IallocatorDocument& document,
     ganeti::adopt_request_tags(*other, document.request, document.snapshot.cluster.symbols);
     Status resolved = rebind_request(document.request, document.snapshot.cluster, other->cluster);
     if (resolved) resolved = document.resolve_disks(other->cluster, document.request);
-    if (!resolved) return tl::unexpected(refuse_request(resolved.error().message, how, output));
+    if (!resolved) return std::unexpected(refuse_request(resolved.error().message, how, output));
     return other;
   }
   ganeti::use_unlimited_units(document.snapshot.cluster, newcomers);
   if (const auto known = check_default_storage(document.snapshot, settings.load, output); !known)
-    return tl::unexpected(known.error());
+    return std::unexpected(known.error());
   if (const auto measured = apply_monitoring(document.snapshot, settings, output); !measured)
-    return tl::unexpected(measured.error());
+    return std::unexpected(measured.error());
   if (const auto ruled = apply_rules(document.snapshot, settings.limits, output, newcomers); !ruled)
-    return tl::unexpected(ruled.error());
+    return std::unexpected(ruled.error());
   document.snapshot.cluster.is_saved_in_full = needs_parameters(document.snapshot.cluster);
   return std::move(document.snapshot);
 }
@@ -127,7 +127,7 @@ OrExit<void> explain(const ganeti::Snapshot& snapshot, const ganeti::Request& re
     document.options.set("request", std::string(request_name(request)));
     const auto written = write_file_raw(*wish.explanation_file, report::document_to_json(document));
     if (!written)
-      return tl::unexpected(output.fail_on_file(*wish.explanation_file, written.error()));
+      return std::unexpected(output.fail_on_file(*wish.explanation_file, written.error()));
   }
   if (!settings.tool.explain || !settings.output.report_file || has_plan(request)) return {};
   return write_html(
@@ -212,7 +212,7 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   std::string staleness;
   if (!how.is_replaced) {
     how.prepare = [&](ganeti::Snapshot& current) {
-      return apply_storage_file(current, settings, true, output).map([&](std::string text) {
+      return apply_storage_file(current, settings, true, output).transform([&](std::string text) {
         staleness = std::move(text);
       });
     };

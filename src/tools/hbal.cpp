@@ -49,10 +49,10 @@ OrExit<void> present_cluster(ganeti::Snapshot& snapshot, const HbalSettings& set
   const ganeti::Cluster& cluster = snapshot.cluster;
   if (cluster.instances.empty() && !settings.tool.room) {
     output.say("Cluster is empty, exiting.\n");
-    return tl::unexpected(deliver_plan(
-                              snapshot, ganeti::whole_part(cluster), settings, false,
-                              [&] { return empty_plan(settings); }, output)
-                              .status);
+    return std::unexpected(deliver_plan(
+                               snapshot, ganeti::whole_part(cluster), settings, false,
+                               [&] { return empty_plan(settings); }, output)
+                               .status);
   }
   if (verbose) output.note(split_instances_text(snapshot));
   if (has_preamble(settings)) {

@@ -48,7 +48,9 @@ const Frame& frame() {
 OrExit<void> check_forms(const HcheckSettings& settings, Output& output) {
   const ganeti::cli::OutputSettings& how = settings.output;
   const bool is_plan = std::ranges::any_of(settings.tool.what_if, ganeti::cli::asks_for_tier);
-  const auto refuse = [&](std::string_view why) { return tl::unexpected(output.wrong_usage(why)); };
+  const auto refuse = [&](std::string_view why) {
+    return std::unexpected(output.wrong_usage(why));
+  };
   if (!is_plan && how.format == Format::Shell) {
     return refuse(
         "--format shell needs a plan, which only --what-if tier=NAMES:TYPE/KEY makes; expected one "
@@ -104,7 +106,7 @@ std::vector<Finding> min_disk_findings(const Snapshot& snapshot, const HcheckSet
 OrExit<void> check_health(const Snapshot& snapshot, const HcheckSettings& settings, Answer& answer,
                           Output& output) {
   HealthRun run(snapshot, settings);
-  if (auto reported = run.report(output); !reported) return tl::unexpected(reported.error());
+  if (auto reported = run.report(output); !reported) return std::unexpected(reported.error());
   const bool has_document =
       output.json() || settings.output.metrics_file || settings.output.wants_page();
   if (has_document) answer.document = ganeti::cli::health_document(snapshot, run, settings);

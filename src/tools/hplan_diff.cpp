@@ -289,19 +289,19 @@ class Differ {
     std::error_code ignored;
     if (std::filesystem::is_directory(file, ignored)) return state(file);
     const auto text = read_input(file);
-    if (!text) return tl::unexpected(failure(text.error()));
+    if (!text) return std::unexpected(failure(text.error()));
     const auto first = text->find_first_not_of(" \t\r\n");
     const bool is_json = first != std::string::npos && (*text)[first] == '{';
     if (!is_json || text->find("\"ballast-plan\"") == std::string::npos)
       return is_operator_state(file, *text) ? state(file) : snapshot(file, is_json);
     auto plan = report::plan_from_json(*text, file);
-    if (!plan) return tl::unexpected(failure(plan.error()));
+    if (!plan) return std::unexpected(failure(plan.error()));
     return Side{{std::move(plan->plan)}, true};
   }
 
   ganeti::cli::OrExit<Side> state(const std::string& path) {
     auto read = operator_state(path);
-    if (!read) return tl::unexpected(failure(read.error()));
+    if (!read) return std::unexpected(failure(read.error()));
     return Side{std::move(*read), false};
   }
 
@@ -310,9 +310,9 @@ class Differ {
     settings.source = {};
     (is_request ? settings.source.allocator_file : settings.source.text_file) = file;
     const auto loaded = ganeti::cli::load_snapshot(settings, output_);
-    if (!loaded) return tl::unexpected(loaded.error());
+    if (!loaded) return std::unexpected(loaded.error());
     if (const auto unique = ganeti::cli::need_unique_names(*loaded, output_); !unique)
-      return tl::unexpected(unique.error());
+      return std::unexpected(unique.error());
     return Side{ganeti_state(loaded->cluster, loaded->state), false};
   }
 

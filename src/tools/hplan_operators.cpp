@@ -194,7 +194,7 @@ Result<engine::Response> roll_today(const plan::Plan& saved, const cli::GivenOpt
   engine::Request request = planner->repeated_request(false);
   request.question = engine::Roll{planner->settings.drain.nodes};
   request.saved = &saved;
-  return planner->ask(request).map_error(joined_errors);
+  return planner->ask(request).transform_error(joined_errors);
 }
 
 Status check_same_cluster(const plan::Plan& saved, const plan::Plan& today) {

@@ -46,14 +46,14 @@ OrExit<NodeId> find_master(const Cluster& cluster, bool tolerate_none, Output& o
     names.push_back(cluster[node].name);
   }
   if (names.size() > 1) {
-    return tl::unexpected(
+    return std::unexpected(
         output.with_hint(output.fail_with("Found more than one master node: " + shown_list(names)),
                          "In a text snapshot, only one node may have the role M (column 8)."));
   }
   if (names.empty()) {
     constexpr std::string_view kText = "No master node found (maybe not supported by backend).";
     if (!tolerate_none) {
-      return tl::unexpected(
+      return std::unexpected(
           output.with_hint(output.fail_with(kText),
                            "hroller reboots the master last. Use -L, give a node the role M in a "
                            "text snapshot (column 8), or continue with -f."));
@@ -78,7 +78,7 @@ OrExit<GroupId> find_group(const Cluster& cluster, const std::optional<std::stri
   std::vector<std::string> names;
   names.reserve(cluster.groups.size());
   for (const Group& group : cluster.groups) names.push_back(group.name);
-  return tl::unexpected(output.with_hint(
+  return std::unexpected(output.with_hint(
       output.fail_with("Cannot find target group."),
       fmt::format("-G takes the exact name or the UUID of one node group: {}.", listed(names))));
 }

@@ -147,7 +147,7 @@ class Scanner {
     const std::string path = fmt::format(
         "{}{}{}", folder, folder.empty() || folder.ends_with('/') ? "" : "/", scan_file_name(name));
     if (const auto written = write_file_raw(path, text); !written)
-      return tl::unexpected(output_.fail_on_file(path, written.error()));
+      return std::unexpected(output_.fail_on_file(path, written.error()));
     document_.add(name, figures, path);
     return {};
   }
@@ -168,7 +168,7 @@ class Scanner {
 
   OrExit<void> dies(const Error& error, std::string_view hint = "") {
     output_.flush();
-    return tl::unexpected(output_.with_hint(
+    return std::unexpected(output_.with_hint(
         output_.fail(fmt::format("{}: {}\n", output_.program(), error.message)), hint));
   }
 

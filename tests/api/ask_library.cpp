@@ -48,7 +48,7 @@ ballast::Result<Plans> plans_of(const std::string& tool, const Words& words) {
     return ballast::ganeti::load_text_file(words.at(0)).and_then(ballast::ganeti::plan_balancing);
   const auto plan = tool == "hfdb" ? fdb::plan_change(request_of<fdb::ChangeRequest>(words))
                                    : tidb::plan_change(request_of<tidb::ChangeRequest>(words));
-  return plan.map([](const ballast::plan::Plan& one) { return Plans{one}; });
+  return plan.transform([](const ballast::plan::Plan& one) { return Plans{one}; });
 }
 
 }  // namespace

@@ -58,9 +58,9 @@ inline StateFiles state_files(const Loaded& loaded, const World& world) {
 }
 
 /// What the engine loads from the files that are not empty.
-inline tl::expected<Loaded, std::string> load_files(const StateFiles& files,
-                                                    const std::vector<std::string>& sets,
-                                                    std::optional<Time> now = {}) {
+inline std::expected<Loaded, std::string> load_files(const StateFiles& files,
+                                                     const std::vector<std::string>& sets,
+                                                     std::optional<Time> now = {}) {
   engine::InputSet inputs{.current = {{"cluster.yaml", files.cluster}}};
   if (!files.objects.empty()) inputs.kube = {{"kube.json", files.objects}};
   if (!files.database.empty()) inputs.responses = {{"status.json", files.database}};
@@ -70,7 +70,7 @@ inline tl::expected<Loaded, std::string> load_files(const StateFiles& files,
   if (cluster) return std::move(cluster->loaded);
   std::string text;
   for (const Diagnostic& finding : cluster.error()) text += to_string(finding) + "\n";
-  return tl::unexpected(text);
+  return std::unexpected(text);
 }
 
 struct FileCase {

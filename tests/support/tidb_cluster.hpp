@@ -44,7 +44,7 @@ struct Case : Options {
 inline engine::OrErrors<Loaded> load(const Case& given) {
   const engine::InputSet inputs = given.inputs();
   const engine::Request request{.selection = {.sets = given.sets}};
-  return load_cluster(inputs, request, given).map([](LoadedCluster cluster) {
+  return load_cluster(inputs, request, given).transform([](LoadedCluster cluster) {
     return std::move(cluster.loaded);
   });
 }

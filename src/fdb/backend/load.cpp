@@ -97,7 +97,7 @@ class Loader {
     if (inputs.capture && !inputs.capture->kube.empty()) evidence_.saved_at(inputs.capture->now);
   }
 
-  tl::expected<Loaded, std::vector<Diagnostic>> run() {
+  std::expected<Loaded, std::vector<Diagnostic>> run() {
     auto object = read_current();
     std::vector<Tree> objects;
     bool expects_pods = false;
@@ -112,7 +112,7 @@ class Loader {
       if (list.size() == 1) status = std::move(list.front());
       if (list.size() > 1) errors_.add("F001", "", "expected one document", list[1].place());
     }
-    if (!errors_.empty()) return tl::unexpected(errors_.told());
+    if (!errors_.empty()) return std::unexpected(errors_.told());
     Cluster& cluster = result_.snapshot;
     source_.record = operators::take_state_record({&*object, 1}, "F004", errors_);
     was_looked_up_ = source_.record.is_capture = was_looked_up_ || source_.record.is_capture;
@@ -122,7 +122,7 @@ class Loader {
     const InputDocuments inputs{*object, objects, status ? &*status : nullptr};
     cluster.now = current_time(inputs);
     read_snapshot(*object, objects);
-    if (!errors_.empty()) return tl::unexpected(errors_.told());
+    if (!errors_.empty()) return std::unexpected(errors_.told());
     // The plugin lists the objects of other clusters on purpose, even if this one has none.
     read_objects(objects, cluster, context_,
                  role_ != ObjectRole::Alone || (was_looked_up_ && !cluster.groups.empty()));
@@ -132,9 +132,9 @@ class Loader {
     if (status && lacks_groups && has_desired()) check_groups_known(*status);
     identify_database(cluster, inputs, evidence_);
     evidence_.reject_foreign(cluster.name_space + "/" + cluster.name, "F016", errors_);
-    if (!errors_.empty()) return tl::unexpected(errors_.told());
+    if (!errors_.empty()) return std::unexpected(errors_.told());
     read_desired(*object);
-    if (!errors_.empty()) return tl::unexpected(errors_.told());
+    if (!errors_.empty()) return std::unexpected(errors_.told());
     const bool is_new = is_bare_manifest(*object) && !has_desired();
     sort_unknown_fields(is_new ? Tree() : *object, result_.desired_spec, crd(), accepts_any_field(),
                         cluster);
@@ -150,7 +150,7 @@ class Loader {
     check_commands();
     read_operator_process(request_, applied_ ? *applied_ : *object, objects,
                           absent_operator(source_.record, inputs_.assumptions), cluster);
-    if (!errors_.empty()) return tl::unexpected(errors_.told());
+    if (!errors_.empty()) return std::unexpected(errors_.told());
     append_all(cluster.assumptions, stored_.assumptions());
     append_all(cluster.assumptions, inputs_.assumptions);
     keep_source();
@@ -796,7 +796,7 @@ std::string name_space_of(const Tree& object, const operators::Selection& select
 LoadResult load_inputs(InputSet inputs, const operators::Selection& selection,
                        const Options& options, ObjectRole role) {
   const auto reject = [](Diagnostic error) {
-    return tl::unexpected(std::vector{std::move(error)});
+    return std::unexpected(std::vector{std::move(error)});
   };
   if (inputs.capture) {
     // A cluster that does not exist yet is planned from its manifest alone.

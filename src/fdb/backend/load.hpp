@@ -38,7 +38,7 @@ struct Loaded {
   std::shared_ptr<const operators::StateSource> source{};  ///< for writing the next state
 };
 
-using LoadResult = tl::expected<Loaded, std::vector<Diagnostic>>;
+using LoadResult = std::expected<Loaded, std::vector<Diagnostic>>;
 
 /// How an object stands to the other objects of its database. With peers, the files may hold
 /// several objects and their pods, and the desired state may have nothing on this one.
@@ -57,7 +57,7 @@ LoadResult load_status(const operators::InputSet& inputs, std::optional<Time> no
 
 /// The objects of one database, which have been loaded one by one from the `manifests`. Fails too
 /// if two of them are one object, or have a process group of the same ID.
-tl::expected<std::vector<Loaded>, std::vector<Diagnostic>> join_objects(
+std::expected<std::vector<Loaded>, std::vector<Diagnostic>> join_objects(
     std::vector<LoadResult> loaded, const std::vector<std::string>& manifests);
 
 }  // namespace ballast::fdb

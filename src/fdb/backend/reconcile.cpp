@@ -323,7 +323,7 @@ void refuse_other_databases(const std::vector<Loaded>& objects, Diagnostics& err
 
 }  // namespace
 
-tl::expected<std::vector<Loaded>, std::vector<Diagnostic>> join_objects(
+std::expected<std::vector<Loaded>, std::vector<Diagnostic>> join_objects(
     std::vector<LoadResult> loaded, const std::vector<std::string>& manifests) {
   std::vector<Loaded> objects;
   Diagnostics errors;
@@ -338,7 +338,7 @@ tl::expected<std::vector<Loaded>, std::vector<Diagnostic>> join_objects(
   }
   if (errors.empty()) refuse_clashes(objects, errors);
   if (errors.empty()) refuse_other_databases(objects, errors);
-  if (!errors.empty()) return tl::unexpected(errors.sorted());
+  if (!errors.empty()) return std::unexpected(errors.sorted());
   std::set<std::string> groups;
   for (const Loaded& object : objects) {
     for (const ProcessGroup& group : object.snapshot.groups) groups.insert(group.id);

@@ -65,7 +65,7 @@ void describe_by_status(Cluster& cluster) {
 
 LoadResult load_status(const operators::InputSet& inputs, std::optional<Time> now) {
   const auto reject = [](const char* code, std::string message, Place place) {
-    return tl::unexpected(
+    return std::unexpected(
         std::vector<Diagnostic>{{code, "", std::move(message), std::move(place)}});
   };
   const operators::Source& source = inputs.responses.back();
@@ -85,7 +85,7 @@ LoadResult load_status(const operators::InputSet& inputs, std::optional<Time> no
   loaded.collected = database_time(status);
   cluster.now = now.value_or(loaded.collected.value_or(inputs.clock));
   read_database(status, cluster, now, {&errors, &cluster.notes, nullptr, kReadCodes});
-  if (!errors.empty()) return tl::unexpected(errors.told());
+  if (!errors.empty()) return std::unexpected(errors.told());
 
   Database& db = cluster.database;
   if (db.is_available && (db.foreign.empty() || db.coordinators.empty() || !db.configuration))

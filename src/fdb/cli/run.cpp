@@ -48,24 +48,24 @@ operators::Answer run_subcommand(const Frontend& frontend, std::string_view comm
   auto request = frontend.request(command);
   const auto inputs =
       request.and_then([&](const auto& asked) { return frontend.read(asked, command); });
-  if (!inputs) return tl::unexpected(inputs.error());
+  if (!inputs) return std::unexpected(inputs.error());
   const auto& options = frontend.own_as<Options>();
   const operators::OutputOptions& wanted = frontend.settings.output;
   const operators::Output output = frontend.output(streams);
 
   if (command == "spread") {
     const auto result = answer_spread(*inputs, *request, options);
-    if (!result) return tl::unexpected(result.error());
+    if (!result) return std::unexpected(result.error());
     return output.deliver(result->response, spread_report(*result, wanted));
   }
 
   // Like a health report, the list needs only the database's own status.
   if (command == "groups" && inputs->is_database_only()) request->question = engine::Health();
   const auto cluster = load_cluster(*inputs, *request, options);
-  if (!cluster) return tl::unexpected(cluster.error());
+  if (!cluster) return std::unexpected(cluster.error());
   const auto own =
       command == "groups" ? groups_report(*cluster, wanted) : addresses_report(*cluster, wanted);
-  if (!own) return tl::unexpected(own.error());
+  if (!own) return std::unexpected(own.error());
   const Cluster& snapshot = cluster->loaded.snapshot;
   return output.deliver({.file_warnings = engine::unused_warnings(*inputs),
                          .notes = input_notes(snapshot),

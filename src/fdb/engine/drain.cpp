@@ -72,8 +72,8 @@ std::string drain_goal(const Cluster& snapshot, const std::vector<DrainPart>& pa
                      ballast::listed(ids, 3));
 }
 
-tl::unexpected<std::vector<Diagnostic>> refuse_part(const DrainPart& part,
-                                                    const Cluster& snapshot) {
+std::unexpected<std::vector<Diagnostic>> refuse_part(const DrainPart& part,
+                                                     const Cluster& snapshot) {
   const std::string kind = part.option == "--node-label" ? "node label" : part.option.substr(2);
   // A similar name would suggest draining the wrong node.
   if (part.option == "--node" && snapshot.node_labels.contains(part.value)) {
@@ -131,7 +131,7 @@ std::set<std::string> nodes_of(const DrainPart& part, const Cluster& snapshot) {
 /// An error if the inputs cannot show what an outage does.
 engine::OrErrors<void> check_outage_inputs(const LoadedCluster& cluster) {
   if (const auto usable = check_drain_inputs(cluster); !usable)
-    return tl::unexpected(usable.error());
+    return std::unexpected(usable.error());
   const Cluster& snapshot = cluster.loaded.snapshot;
   const Database& db = snapshot.database;
   if (!db.is_given || (db.is_available && (!db.lists_processes || db.coordinators.empty()))) {
@@ -164,8 +164,8 @@ std::set<std::string> machines_named(const std::string& name, const Cluster& sna
 }
 
 /// A mistyped name must not look like a host without processes.
-tl::unexpected<std::vector<Diagnostic>> refuse_place(const DrainPart& part,
-                                                     const Cluster& snapshot) {
+std::unexpected<std::vector<Diagnostic>> refuse_place(const DrainPart& part,
+                                                      const Cluster& snapshot) {
   const bool is_zone = part.option == "--zone";
   std::set<std::string> known;
   for (const ForeignProcess& other : snapshot.database.foreign) {
@@ -183,7 +183,7 @@ tl::unexpected<std::vector<Diagnostic>> refuse_place(const DrainPart& part,
 
 engine::Answer temporary_drain(const LoadedCluster& cluster) {
   if (const auto usable = check_outage_inputs(cluster); !usable)
-    return tl::unexpected(usable.error());
+    return std::unexpected(usable.error());
 
   const Cluster& snapshot = cluster.loaded.snapshot;
   const std::vector<DrainPart> parts =
@@ -238,7 +238,7 @@ engine::Answer permanent_drain(const LoadedCluster& cluster) {
       select_groups(snapshot, drain_selection(cluster.options), cluster.options);
   if (!cluster.request.may_have_begun) {
     if (const auto usable = check_drain_inputs(cluster); !usable)
-      return tl::unexpected(usable.error());
+      return std::unexpected(usable.error());
     for (const DrainPart& part : parts) {
       if (part.groups.empty()) return refuse_part(part, snapshot);
     }
@@ -248,7 +248,7 @@ engine::Answer permanent_drain(const LoadedCluster& cluster) {
   if (ids.empty()) return respond(cluster, engine::Edit());
   const ClusterSpec desired = with_removals(cluster.loaded.desired, ids);
   auto planned = checked_plan(cluster, desired);
-  if (!planned) return tl::unexpected(planned.error());
+  if (!planned) return std::unexpected(planned.error());
 
   Drain drain = follow_drain(snapshot, desired, ids, planned->simulation.steps);
   drain.weak_moments = degraded_moments(planned->simulation);
@@ -276,7 +276,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Drain& drain)
 
 engine::Answer respond(const LoadedCluster& cluster, const engine::JoinPool& /*join*/) {
   if (const auto usable = check_outage_inputs(cluster); !usable)
-    return tl::unexpected(usable.error());
+    return std::unexpected(usable.error());
   const Cluster& snapshot = cluster.loaded.snapshot;
   if (!snapshot.given.pods) return engine::rejection(no_pods_error(cluster.inputs, "-", "nodes"));
   return engine::Response{.pool = pool_of(snapshot, cluster.options)};

@@ -105,7 +105,7 @@ engine::Answer with_state(engine::Response response, const LoadedCluster& cluste
   std::optional<int> stop_after;
   if (cluster.request.stop_after) stop_after = static_cast<int>(*cluster.request.stop_after);
   auto state = next_state(objects, simulations, cluster.options, stop_after);
-  if (!state) return tl::unexpected(state.error());
+  if (!state) return std::unexpected(state.error());
   response.state = std::move(*state);
   return response;
 }
@@ -173,7 +173,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*
   if (!cluster.peers.empty()) return plan_with_peers(cluster);
 
   auto planned = checked_plan(cluster, cluster.loaded.desired);
-  if (!planned) return tl::unexpected(planned.error());
+  if (!planned) return std::unexpected(planned.error());
   if (contains(cluster.loaded.snapshot.assumptions, "cluster-new", &CodedText::code)) {
     plan::Plan& plan = planned->plan;
     const std::string command = command_for_edit(cluster);
@@ -201,7 +201,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Undo& undo) {
   const auto drained =
       groups_of(select_groups(loaded.snapshot, drain_selection(cluster.options), options));
   auto forward = checked_plan(cluster, with_removals(loaded.desired, drained));
-  if (!forward) return tl::unexpected(forward.error());
+  if (!forward) return std::unexpected(forward.error());
   if (forward->plan.steps.empty())
     return engine::Response{.plan = nothing_to_take_back(std::move(forward->plan))};
 
@@ -212,7 +212,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Undo& undo) {
   PlanOptions unused = options;
   apply_effects(cluster.request, end, unused);
   auto back = replayed_plan(cluster, end, loaded.snapshot.spec);
-  if (!back) return tl::unexpected(back.error());
+  if (!back) return std::unexpected(back.error());
 
   engine::EditFacts facts{.proposals =
                               proposals_for(cluster, {&back->simulation, 1}, back->plan, {})};
@@ -227,7 +227,7 @@ engine::OrErrors<SpreadResponse> answer_spread(const engine::InputSet& inputs,
   const auto simulate_spread = [&](const engine::InputSet& given,
                                    const engine::Request& asked) -> engine::Answer {
     const auto cluster = load_cluster(given, asked, options);
-    if (!cluster) return tl::unexpected(cluster.error());
+    if (!cluster) return std::unexpected(cluster.error());
     ClusterSpec desired = cluster->loaded.desired;
     if (std::string problem = spread_refusal(desired, domains); !problem.empty())
       return engine::rejection({"F014", "--domains", std::move(problem)});
@@ -237,7 +237,7 @@ engine::OrErrors<SpreadResponse> answer_spread(const engine::InputSet& inputs,
     distribution.enabled = true;
     distribution.domains = domains;
     auto planned = checked_plan(*cluster, desired);
-    if (!planned) return tl::unexpected(planned.error());
+    if (!planned) return std::unexpected(planned.error());
 
     result.snapshot = cluster->loaded.snapshot;
     result.spread = plan_spread(result.snapshot, desired,
@@ -248,7 +248,7 @@ engine::OrErrors<SpreadResponse> answer_spread(const engine::InputSet& inputs,
   };
 
   auto response = engine::judged_answer(inputs, request, "F018", simulate_spread);
-  if (!response) return tl::unexpected(response.error());
+  if (!response) return std::unexpected(response.error());
   result.response = std::move(*response);
   result.response.notes = input_notes(result.snapshot);
   result.response.assumptions = result.snapshot.assumptions;

@@ -78,7 +78,7 @@ engine::OrErrors<std::vector<Loaded>> load_with_peers(const engine::InputSet& in
 engine::Answer simulate_question(const engine::InputSet& inputs, const engine::Request& request,
                                  const Options& options) {
   auto cluster = load_cluster(inputs, request, options);
-  if (!cluster) return tl::unexpected(cluster.error());
+  if (!cluster) return std::unexpected(cluster.error());
 
   Cluster& snapshot = cluster->loaded.snapshot;
   // An undo applies them to the state from which it starts.
@@ -104,16 +104,16 @@ engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
                                              const Options& options) {
   PlanOptions settled = plan_options(inputs, request, options);
   if (auto enough = check_answerable(inputs, request, "F017", "FoundationDBCluster"); !enough)
-    return tl::unexpected(enough.error());
+    return std::unexpected(enough.error());
   if (inputs.peers.empty() || inputs.is_database_only()) {
     auto loaded = inputs.is_database_only() ? load_status(inputs, request.selection.now)
                                             : load_inputs(inputs, request.selection, settled);
-    if (!loaded) return tl::unexpected(loaded.error());
+    if (!loaded) return std::unexpected(loaded.error());
     return LoadedCluster{inputs, request, std::move(settled), std::move(*loaded)};
   }
 
   auto objects = load_with_peers(inputs, request, settled);
-  if (!objects) return tl::unexpected(objects.error());
+  if (!objects) return std::unexpected(objects.error());
   Loaded own = std::move(objects->front());
   objects->erase(objects->begin());
   return LoadedCluster{inputs, request, std::move(settled), std::move(own), std::move(*objects)};

@@ -149,7 +149,7 @@ engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal) {
         assign_fields(loaded, settings.is_seed(), found->edit.set, loaded.desired_spec).value();
   add_new_nodes(found->added, loaded.snapshot);
   auto planned = checked_plan(cluster, loaded.desired);
-  if (!planned) return tl::unexpected(planned.error());
+  if (!planned) return std::unexpected(planned.error());
   found->add_to(planned->plan);
   return response_for(cluster, std::move(*planned));
 }

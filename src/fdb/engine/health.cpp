@@ -275,7 +275,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& quest
 
   World now = make_world(snapshot, loaded.desired, cluster.options);
   const auto rest = work_left(cluster, now, question.has_progress);
-  if (!rest) return tl::unexpected(rest.error());
+  if (!rest) return std::unexpected(rest.error());
 
   judge::Conditions conditions = diagnose(now, {judge::Purpose::Health}, &*rest).conditions;
   const operators::Resilience resilience = resilience_of(now);

@@ -224,10 +224,10 @@ void share_connection_string(std::vector<World>& worlds) {
   for (World& world : worlds) world.db.connection_string = shared;
 }
 
-tl::unexpected<std::vector<Diagnostic>> bad_stop(std::string message, Fault fault) {
+std::unexpected<std::vector<Diagnostic>> bad_stop(std::string message, Fault fault) {
   Diagnostic error{"F018", "--stop-after", std::move(message)};
   error.fault = fault;
-  return tl::unexpected(std::vector{std::move(error)});
+  return std::unexpected(std::vector{std::move(error)});
 }
 
 }  // namespace
@@ -252,8 +252,7 @@ operators::NextState state_of_worlds(std::span<const Loaded> clusters,
   // Each cluster rewrites its own processes and keeps those of the others.
   Tree database = main.status_document;
   for (const World& world : worlds) {
-    write_objects(
-        world, [&](Tree object) { return concrete.of(std::move(object)); }, writer);
+    write_objects(world, [&](Tree object) { return concrete.of(std::move(object)); }, writer);
     database = database_document(database, world);
   }
 
@@ -266,7 +265,7 @@ operators::NextState state_of_worlds(std::span<const Loaded> clusters,
   return state;
 }
 
-tl::expected<operators::NextState, std::vector<Diagnostic>> next_state(
+std::expected<operators::NextState, std::vector<Diagnostic>> next_state(
     std::span<const Loaded> clusters, std::span<const Simulation> simulations,
     const PlanOptions& options, std::optional<int> stop_after) {
   assert(!clusters.empty() && clusters.size() == simulations.size() && stop_after.value_or(1) > 0);

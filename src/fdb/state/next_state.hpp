@@ -17,7 +17,7 @@ namespace ballast::fdb {
 /// `clusters` has the planned cluster and then its peers, and `simulations` has the result for the
 /// desired spec of each. The snapshots include the nodes that a goal adds. `stop_after` counts the
 /// steps from 1. It is an error if the plan is shorter, or if there are peers.
-tl::expected<operators::NextState, std::vector<Diagnostic>> next_state(
+std::expected<operators::NextState, std::vector<Diagnostic>> next_state(
     std::span<const Loaded> clusters, std::span<const Simulation> simulations,
     const PlanOptions& options, std::optional<int> stop_after);
 

@@ -209,7 +209,7 @@ class Answering {
       return choice;
     }
     const auto found = find_group(cluster_, *group);
-    if (!found) return tl::unexpected(found.error());
+    if (!found) return std::unexpected(found.error());
     return try_group(scope, wanted, engine_, *found);
   }
 
@@ -422,7 +422,7 @@ std::string group_text(const Cluster& cluster, GroupId id, const Outcome<Solutio
 Outcome<Solution> search_nodes(const ScopedCluster& scope, std::span<const NodeId> nodes,
                                const WantedInstance& wanted, const EngineOptions& options) {
   const auto candidates = candidates_of(scope, nodes, wanted.required_nodes, options);
-  if (!candidates) return tl::unexpected(candidates.error());
+  if (!candidates) return std::unexpected(candidates.error());
   Record record = wanted.record;
   if (!wanted.by_group.empty())
     record.instance = &wanted.by_group[(*scope.cluster)[nodes.front()].group.index()];
@@ -490,8 +490,8 @@ Outcome<GroupChoice> choose_group(const ScopedCluster& scope, const WantedInstan
   for (const GroupId group : groups) {
     const bool is_connected = has_networks(cluster[group], *wanted.record.instance);
     if (!is_connected && options.is_dedicated) {
-      tried.push_back({group, tl::unexpected(unconnected("The group ", cluster[group],
-                                                         *wanted.record.instance))});
+      tried.push_back({group, std::unexpected(unconnected("The group ", cluster[group],
+                                                          *wanted.record.instance))});
     } else if (!is_connected) {
       messages.push_back(unconnected("group ", cluster[group], *wanted.record.instance));
     } else if (options.is_dedicated) {
@@ -506,19 +506,19 @@ Outcome<GroupChoice> choose_group(const ScopedCluster& scope, const WantedInstan
     return GroupChoice{tried[*best].group, std::move(*tried[*best].outcome), std::move(messages)};
   }
   if (groups.empty() && !options.is_dedicated)
-    return tl::unexpected(no_groups_text(scope, allowed));
-  return tl::unexpected(join(messages, ", "));
+    return std::unexpected(no_groups_text(scope, allowed));
+  return std::unexpected(join(messages, ", "));
 }
 
 Outcome<GroupChoice> try_group(const ScopedCluster& scope, const WantedInstance& wanted,
                                const EngineOptions& options, GroupId group) {
   const Cluster& cluster = *scope.cluster;
   if (!has_networks(cluster[group], *wanted.record.instance)) {
-    return tl::unexpected(unconnected("The group ", cluster[group], *wanted.record.instance));
+    return std::unexpected(unconnected("The group ", cluster[group], *wanted.record.instance));
   }
   const ScopedCluster part = part_of_scope(scope, group);
   auto outcome = search_nodes(part, part.nodes, wanted, options);
-  if (!outcome) return tl::unexpected(outcome.error());
+  if (!outcome) return std::unexpected(outcome.error());
   std::string text = group_text(cluster, group, outcome);
   return GroupChoice{group, std::move(*outcome), {std::move(text)}};
 }
@@ -527,7 +527,7 @@ Outcome<GroupId> find_group(const Cluster& cluster, const std::string& name) {
   std::vector<GroupId> found =
       filtered(group_ids(cluster), [&](GroupId id) { return is_called(cluster[id], name); });
   if (found.size() == 1) return found.front();
-  return tl::unexpected("Wrong number of elems found with name " + name);
+  return std::unexpected("Wrong number of elems found with name " + name);
 }
 
 ScopedCluster part_of_scope(const ScopedCluster& scope, GroupId group) {

@@ -73,7 +73,7 @@ Outcome<Candidates> candidates_of(const ScopedCluster& scope, std::span<const No
   const Cluster& cluster = *scope.cluster;
   Candidates candidates;
   if (required_nodes != 1 && required_nodes != 2) {
-    return tl::unexpected(Text("Unsupported number of nodes, only one or two  supported"));
+    return std::unexpected(Text("Unsupported number of nodes, only one or two  supported"));
   }
   candidates.is_pair = required_nodes == 2;
   for (const NodeId node : allowed) {
@@ -84,10 +84,10 @@ Outcome<Candidates> candidates_of(const ScopedCluster& scope, std::span<const No
     candidates.primaries.push_back(node);
   }
   if (!candidates.is_pair) {
-    if (candidates.primaries.empty()) return tl::unexpected(Text("No online nodes"));
+    if (candidates.primaries.empty()) return std::unexpected(Text("No online nodes"));
     return candidates;
   }
-  if (candidates.primaries.size() < 2) return tl::unexpected(Text("Not enough online nodes"));
+  if (candidates.primaries.size() < 2) return std::unexpected(Text("Not enough online nodes"));
   candidates.secondaries = candidates.primaries;
   return candidates;
 }
@@ -120,9 +120,8 @@ std::optional<Chosen> chosen_by_placer(const ScopedCluster& before, const Record
     return fits(at) && (!test || test->holds({changes, &record}));
   };
 
-  const auto primaries = filtered(candidates.primaries, [&](NodeId node) {
-    return fits({node, {}});
-  });
+  const auto primaries =
+      filtered(candidates.primaries, [&](NodeId node) { return fits({node, {}}); });
   const auto secondaries = filtered(
       candidates.secondaries, [&](NodeId node) { return !(*scope.cluster)[node].is_offline; });
   const Placer placer(*scope.cluster, view_of(before), before.nodes, *wanted.instance);

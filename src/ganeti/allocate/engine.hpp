@@ -63,7 +63,7 @@ struct EngineOptions {
 
 using Text = std::string;
 template <class T>
-using Outcome = tl::expected<T, Text>;  ///< the error is part of an answer
+using Outcome = std::expected<T, Text>;  ///< the error is part of an answer
 
 /// Which nodes may take the new instance alone, or as primary with which secondaries.
 struct Candidates {

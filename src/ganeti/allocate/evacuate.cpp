@@ -77,7 +77,7 @@ std::optional<TargetPair> placed_pair(const ScopedCluster& scope, const Record& 
 
   // The pairs of one primary are asked about in a row.
   NodeId primary;
-  Outcome<Halfway> half = tl::unexpected(Text());
+  Outcome<Halfway> half = std::unexpected(Text());
   const auto best = placer_for(scope, record).best_pair(targets, targets, [&](const Placement& at) {
     if (std::exchange(primary, at.primary) != at.primary)
       half = move_primary(scope, record, primary, plan.force);
@@ -95,7 +95,7 @@ Outcome<Evacuator::Moved> Evacuator::fail_over_only(const Record& record, const 
   Overlay overlay(scope_);
   Moved moved{record, {}, {{move_kind(record), NodeId()}}};
   if (auto no = fail_over(overlay, moved.record, plan.force))
-    return tl::unexpected(failover_text(scope_, *no));
+    return std::unexpected(failover_text(scope_, *no));
   moved.states = overlay.changed();
   return moved;
 }
@@ -155,11 +155,11 @@ Outcome<Evacuator::Moved> Evacuator::move_half(const Record& record, const Plan&
         {is_mirrored ? AllocatorOperation::Kind::ReplaceSecondary : move_kind(record), target});
   }
   if (best) return std::move(*best);
-  if (plan.primary.is_none()) return tl::unexpected("Can't find any good node: " + failures);
+  if (plan.primary.is_none()) return std::unexpected("Can't find any good node: " + failures);
   // The text about a set of instances already names the new primary.
-  if (!is_mirrored) return tl::unexpected(std::string(text_of(last_reason)));
-  return tl::unexpected(failures.empty() ? "no node is available for its secondary"
-                                         : "its secondary:" + failures);
+  if (!is_mirrored) return std::unexpected(std::string(text_of(last_reason)));
+  return std::unexpected(failures.empty() ? "no node is available for its secondary"
+                                          : "its secondary:" + failures);
 }
 
 /// Every pair in order, or only those that can be the best.
@@ -205,7 +205,7 @@ Outcome<Evacuator::Moved> Evacuator::move_both(const Record& record, const Plan&
     for (const NodeId primary : plan.targets) try_pairs(primary, plan.targets);
   }
   if (best) return std::move(*best);
-  return tl::unexpected(
+  return std::unexpected(
       "Can't find any good nodes for relocation: " +
       (last_failure.empty() ? "no nodes available" : "Allocation failed: " + last_failure));
 }
@@ -216,7 +216,7 @@ Outcome<Evacuator::Moved> Evacuator::move_in_place(const Record& record, const P
   if (record.placement.primary != plan.leaving) return move_half(record, plan, {}, overlay);
   Record failed_over = record;
   if (auto no = fail_over(overlay, failed_over, plan.force)) {
-    return tl::unexpected(
+    return std::unexpected(
         "Can't find any good nodes for relocation: Failing over to the secondary: " +
         failover_text(scope_, *no));
   }
@@ -227,12 +227,12 @@ Outcome<Evacuator::Moved> Evacuator::move(const Record& record, const Plan& plan
   const DiskTemplate disk_template = record.instance->disk_template;
   const std::string name(text_of(disk_template));
   if (mirroring_of(disk_template) == Mirroring::None) {
-    return tl::unexpected("Instances of type " + name + " cannot be relocated");
+    return std::unexpected("Instances of type " + name + " cannot be relocated");
   }
   if (disk_template != DiskTemplate::Drbd) {
     if (plan.mode != EvacuateMode::Secondary) return move_half(record, plan, {}, Overlay(scope_));
-    return tl::unexpected("Instances with disk template '" + name +
-                          "' can't execute change secondary");
+    return std::unexpected("Instances with disk template '" + name +
+                           "' can't execute change secondary");
   }
   switch (plan.mode) {
     case EvacuateMode::Primary:
@@ -347,16 +347,16 @@ Outcome<Halfway> move_primary(const ScopedCluster& scope, const Record& record, 
   Halfway half{Overlay(scope), record, {}};
   if (fails_over_first(*scope.cluster, record.placement)) {
     if (auto no = fail_over(half.overlay, half.record, force)) {
-      return tl::unexpected("Failing over to the secondary: " + failover_text(scope, *no));
+      return std::unexpected("Failing over to the secondary: " + failover_text(scope, *no));
     }
     half.job.push_back({move_kind(record), NodeId()});
   }
   if (auto no = replace_secondary(half.overlay, half.record, target, force)) {
-    return tl::unexpected(failed_step("Changing secondary to new primary", *no));
+    return std::unexpected(failed_step("Changing secondary to new primary", *no));
   }
   half.job.push_back({AllocatorOperation::Kind::ReplaceSecondary, target});
   if (auto no = fail_over(half.overlay, half.record, force)) {
-    return tl::unexpected(failed_step("Failing over to new primary", *no));
+    return std::unexpected(failed_step("Failing over to new primary", *no));
   }
   half.job.push_back({move_kind(record), NodeId()});
   return half;
@@ -426,16 +426,16 @@ Outcome<Evacuator::Moved> Evacuator::move_to(const Record& record, Plan plan) {
   const NodeId primary = plan.primary;
   if (goes_to_mirror(record, plan)) {
     if (record.placement.secondary == primary) return move(record, plan);
-    return tl::unexpected(Text("its secondary is on another node"));
+    return std::unexpected(Text("its secondary is on another node"));
   }
   if (!contains(plan.targets, primary))
-    return tl::unexpected(Text("it is not allowed on that node"));
+    return std::unexpected(Text("it is not allowed on that node"));
   if (!is_mirrored_record(record)) {
     plan.targets = {primary};
     return move(record, plan);
   }
   auto half = move_primary(scope_, record, primary, plan.force);
-  if (!half) return tl::unexpected(half.error());
+  if (!half) return std::unexpected(half.error());
   std::erase(plan.targets, primary);
   return move_half(half->record, plan, half->job, half->overlay);
 }

@@ -141,19 +141,19 @@ void FailureSteps::score_on(const std::vector<NodeId>& nodes) {
 
 NewHome FailureSteps::fail_over(InstanceId id) {
   work_ += 2 * kMoveWork;
-  return rescue_.fail_over(ref_of(id)).map([&](MoveEffect&& effect) {
+  return rescue_.fail_over(ref_of(id)).transform([&](MoveEffect&& effect) {
     return make(id, std::move(effect));
   });
 }
 
 NewHome FailureSteps::restart(InstanceId id, std::span<const NodeId> targets) {
-  return rescued(id, targets, true).map([&](MoveEffect&& effect) {
+  return rescued(id, targets, true).transform([&](MoveEffect&& effect) {
     return make(id, std::move(effect));
   });
 }
 
 NewHome FailureSteps::recreate(InstanceId id, std::span<const NodeId> targets) {
-  return rescued(id, targets, false).map([&](MoveEffect&& effect) {
+  return rescued(id, targets, false).transform([&](MoveEffect&& effect) {
     auto& [target, after] = effect.nodes.front();
     trial_.replace(target, std::move(after));
     changed(target);
@@ -218,19 +218,19 @@ void FailureSteps::changed(NodeId node) {
 
 namespace {
 
-using Attempt = tl::expected<MoveEffect, Refusal>;
+using Attempt = std::expected<MoveEffect, Refusal>;
 
 Attempt moved_by(const Rescue& rescue, const InstanceRef& ref, Move move) {
   return evaluate_on(rescue.cluster, rescue.nodes, ref, move, Checks::Hard);
 }
 
-tl::expected<NodeState, Refusal> made_on(const Rescue& rescue, const InstanceRef& ref,
-                                         NodeId target) {
-  if (auto no = check_policy(rescue.cluster, target, *ref.instance)) return tl::unexpected(*no);
-  if (auto no = rescue.pin_against(ref, target)) return tl::unexpected(*no);
+std::expected<NodeState, Refusal> made_on(const Rescue& rescue, const InstanceRef& ref,
+                                          NodeId target) {
+  if (auto no = check_policy(rescue.cluster, target, *ref.instance)) return std::unexpected(*no);
+  if (auto no = rescue.pin_against(ref, target)) return std::unexpected(*no);
   NodeState state = rescue.nodes.at(target);
   if (auto no = add_primary(rescue.cluster, target, state, ref, Checks::Hard))
-    return tl::unexpected(*no);
+    return std::unexpected(*no);
   return state;
 }
 
@@ -244,7 +244,7 @@ MaybeRefusal Rescue::pin_against(const InstanceRef& instance, NodeId primary) co
 
 Rescued Rescue::fail_over(const InstanceRef& instance) const {
   Attempt effect = moved_by(*this, instance, {MoveKind::Failover, NodeId()});
-  if (!effect) return tl::unexpected(std::vector{effect.error()});
+  if (!effect) return std::unexpected(std::vector{effect.error()});
   return std::move(*effect);
 }
 
@@ -264,7 +264,7 @@ Rescued Rescue::restart(const InstanceRef& instance, std::span<const NodeId> tar
     best = std::move(*effect);
     best_score = score;
   }
-  if (!best) return tl::unexpected(std::move(refusals));
+  if (!best) return std::unexpected(std::move(refusals));
   return std::move(*best);
 }
 
@@ -281,7 +281,7 @@ Rescued Rescue::recreate(const InstanceRef& instance, std::span<const NodeId> ta
     const ChangedNode changed{*target, &*state};
     found.emplace_back(sheet.total_with(std::span(&changed, 1)), *target);
   }
-  if (found.empty()) return tl::unexpected(std::move(refusals));
+  if (found.empty()) return std::unexpected(std::move(refusals));
   reference_sort(found, [](const auto& a, const auto& b) { return is_greater(a.first, b.first); });
   const NodeId target = found.front().second;
   return MoveEffect{{{{target, *made_on(*this, instance, target)}}},

@@ -20,7 +20,7 @@ namespace ballast::ganeti {
 // FailureSimulator answers without asking, and must change with these rules.
 
 /// What becomes of the nodes, or one refusal for each node that was tried, in that order.
-using Rescued = tl::expected<MoveEffect, std::vector<Refusal>>;
+using Rescued = std::expected<MoveEffect, std::vector<Refusal>>;
 
 /// Changes nothing. A sheet has read the nodes as they are; of equal scores the last target wins.
 struct Rescue {
@@ -47,7 +47,7 @@ struct Rescue {
 
 /// The node that an instance now runs on, or why there is none: one refusal per node that was
 /// tried.
-using NewHome = tl::expected<NodeId, std::vector<Refusal>>;
+using NewHome = std::expected<NodeId, std::vector<Refusal>>;
 
 class FailureSteps {
  public:

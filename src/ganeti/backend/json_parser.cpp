@@ -455,12 +455,12 @@ std::optional<Token> token_of(std::string_view text) {
   return token;
 }
 
-tl::unexpected<Error> unreadable(std::string_view label, std::string_view text) {
+std::unexpected<Error> unreadable(std::string_view label, std::string_view text) {
   return fail(fmt::format("{}: cannot parse string '{}'", label, text));
 }
 
-tl::unexpected<Error> leftover(std::string_view label, std::string_view text,
-                               std::string_view rest) {
+std::unexpected<Error> leftover(std::string_view label, std::string_view text,
+                                std::string_view rest) {
   return fail(fmt::format("{}: leftover characters when parsing '{}': '{}'", label, text, rest));
 }
 

@@ -28,7 +28,8 @@ namespace {
 
 constexpr char kEnd = '\x03';
 
-tl::unexpected<Error> socket_failure(int descriptor, std::string_view operation, int error_number) {
+std::unexpected<Error> socket_failure(int descriptor, std::string_view operation,
+                                      int error_number) {
   return fail(
       fmt::format("{}: <socket: {}>: {}", operation, descriptor, system_error_text(error_number)));
 }

@@ -35,8 +35,8 @@ std::string shortened(Value value) {
   return text;
 }
 
-tl::unexpected<Error> unexpected_value(std::string_view where, Value value,
-                                       std::string_view expected) {
+std::unexpected<Error> unexpected_value(std::string_view where, Value value,
+                                        std::string_view expected) {
   return fail(fmt::format("{}: {}: expected {}", where, shortened(value), expected));
 }
 

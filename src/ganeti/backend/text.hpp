@@ -35,8 +35,8 @@ std::string write_text(const Cluster& cluster, const State& state);
 /// The same with the nodes and instances of one part only (all groups, tags and policies). None for
 /// a node needed by name that is not in the part: the index of that node (the reference dies
 /// there).
-tl::expected<std::string, NodeId> write_text(const Cluster& cluster, const State& state,
-                                             const Part& part);
+std::expected<std::string, NodeId> write_text(const Cluster& cluster, const State& state,
+                                              const Part& part);
 
 /// A "name cpu mem disk net" file. Errors in the reference's words, without "can't parse
 /// utilisation data: ", and with their place.

@@ -35,8 +35,8 @@ std::optional<std::string_view> find_parameter(const Fields& fields, std::string
   return std::nullopt;
 }
 
-tl::unexpected<Error> bad_parameter(const Fields& fields, Place place, std::string_view name,
-                                    std::string_view value, std::string_view expected) {
+std::unexpected<Error> bad_parameter(const Fields& fields, Place place, std::string_view name,
+                                     std::string_view value, std::string_view expected) {
   place.column += static_cast<std::size_t>(value.data() - fields.rest.data());
   return fail(fmt::format("{} is {}, but must be {}", name, quoted(value), expected),
               std::move(place));
@@ -300,8 +300,8 @@ class ColumnReader {
     return entries;
   }
 
-  [[nodiscard]] tl::unexpected<Error> bad(const Entry& entry, std::size_t offset,
-                                          std::string_view why) const {
+  [[nodiscard]] std::unexpected<Error> bad(const Entry& entry, std::size_t offset,
+                                           std::string_view why) const {
     Place place = place_;
     place.column += offset;
     return fail(fmt::format("{} entry {}: {}", what_, quoted(entry.raw), why), std::move(place));

@@ -129,12 +129,12 @@ std::string write_text(const Cluster& cluster, const State& state) {
       .write(all_ids<NodeId>(cluster.nodes.size()), all_ids<InstanceId>(cluster.instances.size()));
 }
 
-tl::expected<std::string, NodeId> write_text(const Cluster& cluster, const State& state,
-                                             const Part& part) {
+std::expected<std::string, NodeId> write_text(const Cluster& cluster, const State& state,
+                                              const Part& part) {
   for (const InstanceId id : part.instances) {
     const NodeId secondary = state[id].secondary;
     if (!secondary.is_none() && cluster[secondary].group != part.group)
-      return tl::unexpected<NodeId>(secondary);
+      return std::unexpected<NodeId>(secondary);
   }
   return TextWriter(cluster, state).write(part.nodes, part.instances);
 }

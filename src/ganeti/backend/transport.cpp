@@ -120,12 +120,12 @@ Login added_login(std::string_view url, const HttpOptions& options) {
 
 #ifdef BALLAST_WITHOUT_HTTP
 
-tl::expected<std::string, HttpError> http_get(const std::string& /*address*/,
-                                              const HttpOptions& /*options*/) {
+std::expected<std::string, HttpError> http_get(const std::string& /*address*/,
+                                               const HttpOptions& /*options*/) {
   constexpr int kNotBuiltIn = 4;  // libcurl's number for a feature that was left out.
   const std::string reason =
       "static builds have no HTTP client; use a Debian package or build from source";
-  return tl::unexpected(HttpError{kNotBuiltIn, "CurlNotBuiltIn (" + reason + ")", reason});
+  return std::unexpected(HttpError{kNotBuiltIn, "CurlNotBuiltIn (" + reason + ")", reason});
 }
 
 #else
@@ -179,7 +179,7 @@ struct Libcurl {
 };
 
 /// The error is the reason in words.
-tl::expected<Libcurl, std::string> load_libcurl() {
+std::expected<Libcurl, std::string> load_libcurl() {
   void* library = nullptr;
   std::string first_error;
   for (const char* name : {"libcurl.so.4", "libcurl-gnutls.so.4", "libcurl.4.dylib"}) {
@@ -187,7 +187,7 @@ tl::expected<Libcurl, std::string> load_libcurl() {
     if (library != nullptr) break;
     if (first_error.empty()) first_error = dlerror();
   }
-  if (library == nullptr) return tl::unexpected(first_error + "; install libcurl");
+  if (library == nullptr) return std::unexpected(first_error + "; install libcurl");
 
   const auto bind = [&]<class Function>(Function& function, const char* name) {
     function = reinterpret_cast<Function>(dlsym(library, name));
@@ -199,10 +199,10 @@ tl::expected<Libcurl, std::string> load_libcurl() {
       !bind(curl.setopt, "curl_easy_setopt") || !bind(curl.perform, "curl_easy_perform") ||
       !bind(curl.getinfo, "curl_easy_getinfo") || !bind(curl.strerror, "curl_easy_strerror") ||
       !bind(curl.cleanup, "curl_easy_cleanup"))
-    return tl::unexpected(std::string(dlerror()) + "; reinstall libcurl");
+    return std::unexpected(std::string(dlerror()) + "; reinstall libcurl");
 
   const CURLcode code = global_init(CURL_GLOBAL_DEFAULT);
-  if (code != CURLE_OK) return tl::unexpected(curl.strerror(code));
+  if (code != CURLE_OK) return std::unexpected(curl.strerror(code));
   return curl;
 }
 
@@ -245,11 +245,11 @@ std::string with_escaped_password(const std::string& url) {
 
 }  // namespace
 
-tl::expected<std::string, HttpError> http_get(const std::string& address,
-                                              const HttpOptions& options) {
+std::expected<std::string, HttpError> http_get(const std::string& address,
+                                               const HttpOptions& options) {
   static const auto kLibcurl = load_libcurl();
   if (!kLibcurl) {
-    return tl::unexpected(
+    return std::unexpected(
         HttpError{CURLE_FAILED_INIT,
                   fmt::format("{} ({})", curl_code_name(CURLE_FAILED_INIT), kLibcurl.error()),
                   kLibcurl.error()});
@@ -258,14 +258,14 @@ tl::expected<std::string, HttpError> http_get(const std::string& address,
 
   const auto failed = [&](CURLcode code, std::string detail) {
     if (detail.empty()) detail = libcurl.strerror(code);
-    return tl::unexpected<HttpError>(HttpError{code, curl_code_name(code), std::move(detail)});
+    return std::unexpected<HttpError>(HttpError{code, curl_code_name(code), std::move(detail)});
   };
   const Login login = added_login(address, options);
   const bool has_password = password_in(address) || !login.password.empty();
   std::string url = with_escaped_password(address);
   if (has_password && authority_begin(url) == 0) url.insert(0, "https://");
   if (has_password && !lower_case(url).starts_with("https://"))
-    return tl::unexpected(HttpError{kNotEncrypted, "", ""});
+    return std::unexpected(HttpError{kNotEncrypted, "", ""});
 
   const std::unique_ptr<CURL, decltype(libcurl.cleanup)> handle(libcurl.init(), libcurl.cleanup);
   if (!handle) return failed(CURLE_FAILED_INIT, {});
@@ -301,7 +301,7 @@ tl::expected<std::string, HttpError> http_get(const std::string& address,
   if (code == CURLE_HTTP_RETURNED_ERROR) {
     long status = 0;
     libcurl.getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
-    return tl::unexpected(
+    return std::unexpected(
         HttpError{code, curl_code_name(code), detail.data(), static_cast<int>(status)});
   }
   if (code != CURLE_OK) return failed(code, detail.data());

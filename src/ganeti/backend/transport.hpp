@@ -44,7 +44,7 @@ struct HttpError {
 /// The body, whatever it holds. A status of 400 or more is an error, a redirect is not followed.
 /// Only http and https. A password is sent only over https, to a verified server. A URL without a
 /// scheme means https if there is a password, and otherwise http.
-tl::expected<std::string, HttpError> http_get(const std::string& url, const HttpOptions& options);
+std::expected<std::string, HttpError> http_get(const std::string& url, const HttpOptions& options);
 
 /// The address without the password of its user part, fit for a message.
 std::string without_password(const std::string& url);

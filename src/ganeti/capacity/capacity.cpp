@@ -179,7 +179,7 @@ auto told_as_value(Ask ask) -> OrCapacityFailure<std::decay_t<decltype(ask())>> 
   try {
     return ask();
   } catch (const CapacityStop& stop) {
-    return tl::unexpected<CapacityFailure>(stop.failure);
+    return std::unexpected<CapacityFailure>(stop.failure);
   }
 }
 

@@ -79,7 +79,7 @@ enum class CapacityFailure {
 inline constexpr std::size_t kMostPlaced = 1'000'000;
 
 template <class T>
-using OrCapacityFailure = tl::expected<T, CapacityFailure>;
+using OrCapacityFailure = std::expected<T, CapacityFailure>;
 
 /// A node that can hold new instances as primary, and its possible partners (drbd only).
 struct CapacityCandidate {

@@ -82,7 +82,7 @@ OrExit<void> write_files(const plan::Plan& plan, const PlanWish& wish, const Hai
                          Output& output) {
   if (wish.file) {
     if (const auto written = write_file_raw(*wish.file, report::plan_to_json(plan)); !written)
-      return tl::unexpected(output.fail_on_file(*wish.file, written.error()));
+      return std::unexpected(output.fail_on_file(*wish.file, written.error()));
     output.note("The plan has been written to file '" + *wish.file + "'\n");
   }
   if (!settings.output.report_file) return {};
@@ -106,7 +106,7 @@ OrExit<void> check_plan_wish(const PlanWish& wish, const HailSettings& settings,
                              const Request& request, Output& output) {
   if (!is_wanted(wish, settings) || has_plan(request)) return {};
   if (!wish.file && settings.tool.explain) return {};  // the page shows the explanation
-  return tl::unexpected(output.fail(
+  return std::unexpected(output.fail(
       "hail: --plan and --report need a request that moves existing instances: relocate, "
       "change-group or node-evacuate. For new instances, use --report with --explain\n"));
 }
@@ -127,9 +127,9 @@ OrExit<Exit> write_answer_plan(const PlanWish& wish, const HailSettings& setting
   described.options = with_recorded(std::move(described.options), hail_table, settings);
   const auto plan = finish_plan(std::move(described), snapshot, whole_part(snapshot.cluster),
                                 settings, force, output);
-  if (!plan) return tl::unexpected(plan.error());
+  if (!plan) return std::unexpected(plan.error());
   if (const auto written = write_files(*plan, wish, settings, output); !written)
-    return tl::unexpected(written.error());
+    return std::unexpected(written.error());
   if (!is_detailed) return ballast::cli::kDone;
   return ballast::cli::exit_status(ballast::cli::standing_of(*plan), kDetailedPolicy);
 }
@@ -171,7 +171,7 @@ OrExit<void> save_answer(const Snapshot& snapshot, const AllocatorAnswer& answer
   bool dies = false;
   const std::string text = state_after(snapshot, answer, dies);
   if (!dies) return save_text(text, path, "after iallocator run", output);
-  return tl::unexpected(output.fail(
+  return std::unexpected(output.fail(
       fmt::format("{}: an instance of another group cannot be saved with this group's nodes\n",
                   output.program())));
 }

@@ -99,12 +99,12 @@ OrExit<void> HealthRun::say_initial(Output& output) {
   if (settings_.output.machine_readable) {
     output.say(group_uuid_lines(snapshot_.cluster));
   } else if (is_partial && !settings_.tool.no_simulation) {
-    return tl::unexpected(fail_as_incomplete(output));  // the headline cannot be told
+    return std::unexpected(fail_as_incomplete(output));  // the headline cannot be told
   } else if (!is_silent()) {
     output.say(headline(settings_.tool.no_simulation, needs_rebalancing_));
   }
   say_groups(initial_, Stage::Initial, output);
-  if (is_partial) return tl::unexpected(fail_as_incomplete(output));
+  if (is_partial) return std::unexpected(fail_as_incomplete(output));
   return {};
 }
 
@@ -122,7 +122,7 @@ OrExit<void> HealthRun::say_final(Output& output) {
   output.say(settings_.output.machine_readable
                  ? group_lines(final_, Stage::Final)
                  : group_blocks(snapshot_.cluster, final_, Stage::Final));
-  return tl::unexpected(fail_as_incomplete(output));
+  return std::unexpected(fail_as_incomplete(output));
 }
 
 /// The blocks of the groups and, unless one is incomplete, of the cluster.

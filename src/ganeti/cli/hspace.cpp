@@ -183,7 +183,7 @@ class CapacityPresentation::Impl {
   OrExit<void> tell_tiered() {
     const std::vector<InstanceSize> sizes = tiered_sizes(found_.cluster.policy, settings_);
     if (sizes.empty())
-      return tl::unexpected(output_.fail_with("Empty list of specs received from the cluster"));
+      return std::unexpected(output_.fail_with("Empty list of specs received from the cluster"));
     if (settings_.tool.thorough) return tell_thorough(sizes);
     auto run = planner_.tiered(sizes);
     if (!run) return fail(run.error());
@@ -222,8 +222,7 @@ class CapacityPresentation::Impl {
       output_.document(how.format == Format::Brief ? summary_text() : summary_markdown());
       how.format = Format::Text;
     }
-    const auto delivered = deliver_document(
-        document, [&] { return page(); }, how, output_);
+    const auto delivered = deliver_document(document, [&] { return page(); }, how, output_);
     return delivered ? ballast::cli::kDone : delivered.error();
   }
 
@@ -324,11 +323,11 @@ class CapacityPresentation::Impl {
     return tell(RunKind::Tiered, sizes.front(), std::move(found->run));
   }
 
-  [[nodiscard]] tl::unexpected<Exit> fail(CapacityFailure failure) {
+  [[nodiscard]] std::unexpected<Exit> fail(CapacityFailure failure) {
     const bool is_abnormal =
         failure != CapacityFailure::NoOnlineNodes && failure != CapacityFailure::NotEnoughNodes;
     if (is_abnormal) output_.flush();
-    return tl::unexpected(output_.fail(line_of(failure, output_)));
+    return std::unexpected(output_.fail(line_of(failure, output_)));
   }
 
   OrExit<void> tell(RunKind kind, const InstanceSize& size, CapacityRun&& run) {
@@ -366,7 +365,7 @@ class CapacityPresentation::Impl {
       const bool is_last = answer.kind == RunKind::Standard;
       if (const std::string complaint = CapacityKeys::inconsistency(answer);
           is_last && !complaint.empty())
-        return tl::unexpected(output_.fail(complaint));
+        return std::unexpected(output_.fail(complaint));
       output_.say(keys_.results(answer));
       return {};
     }
@@ -416,7 +415,7 @@ OrExit<CapacityPresentation> CapacityPresentation::begin(Snapshot& snapshot,
                                                          const HspaceSettings& settings,
                                                          Output& output) {
   auto options = resolved_capacity_options(snapshot.cluster, settings);
-  if (!options) return tl::unexpected(output.fail_at(options.error()));
+  if (!options) return std::unexpected(output.fail_at(options.error()));
   return CapacityPresentation(
       std::make_unique<Impl>(snapshot, settings, output, std::move(*options)));
 }
@@ -457,7 +456,7 @@ OrCapacityFailure<NodeTrial> try_nodes(Snapshot snapshot, std::size_t existing, 
     if (run.error() == CapacityFailure::NoOnlineNodes ||
         run.error() == CapacityFailure::NotEnoughNodes)
       return trial;
-    return tl::unexpected(run.error());
+    return std::unexpected(run.error());
   }
   trial.placed = run->filled.placed();
   trial.why.is_suppressed = run->is_suppressed;
@@ -535,11 +534,7 @@ Exit tell_trials(const Snapshot& snapshot, const CapacityOptions& options,
          return ValueList{one.added, one.placed};
        })});
   const auto delivered = deliver_document(
-      document,
-      [&] {
-        return report::DocumentPage{headline, "", {}};
-      },
-      settings.output, output);
+      document, [&] { return report::DocumentPage{headline, "", {}}; }, settings.output, output);
   if (!delivered) return delivered.error();
   return is_enough ? ballast::cli::kDone : ballast::cli::kFailed;
 }
@@ -619,7 +614,7 @@ Option instance_size_value(HspaceSettings::Own& own, std::optional<InstanceSize>
       own.disks = std::move(*disks);
       text.replace(0, first.size(), std::to_string(sum_of(own.disks, &DiskSpec::size_mib)));
     }
-    return read_instance_size(kind, text).map([&](auto given) { size = given; });
+    return read_instance_size(kind, text).transform([&](auto given) { size = given; });
   };
   return field::custom(std::move(value_name), "string", read).as_list(ListKind::Joined);
 }

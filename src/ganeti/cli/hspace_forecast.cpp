@@ -101,10 +101,11 @@ class Forecast {
     HspaceSettings settings = settings_;
     settings.source.text_file = dated.file;
     auto snapshot = load_snapshot(settings, output_);
-    if (!snapshot) return tl::unexpected(snapshot.error());
+    if (!snapshot) return std::unexpected(snapshot.error());
     if (auto limited = apply_limits(*snapshot, settings.limits, output_); !limited) return limited;
     if (snapshot->cluster.policy.disk_templates.empty())
-      return tl::unexpected(output_.fail_with("null list of disk templates received from cluster"));
+      return std::unexpected(
+          output_.fail_with("null list of disk templates received from cluster"));
     day_ = dated.day;
     is_newest_ = is_newest;
     if (first_day_ < 0) first_day_ = day_;

@@ -224,7 +224,7 @@ OrExit<void> give_squeeze_commands(const SqueezePlan& plan, const std::string& f
   std::string script = commands_script(lines);
   if (is_nothing) script.pop_back();  // the reference ends this one file without a newline
   if (const auto written = write_file_raw(file, script); !written) {
-    return tl::unexpected(output.fail_on_file(file, written.error()));
+    return std::unexpected(output.fail_on_file(file, written.error()));
   }
   output.say(fmt::format("The commands have been written to file '{}'\n", file));
   return {};

@@ -68,7 +68,7 @@ OrExit<void> replay_fresh(const plan::Plan& plan, const Snapshot& snapshot, cons
   PlanState state(snapshot.cluster, snapshot.state, part.nodes, force, plan);
   const auto problems = plan::replay(plan, state).problems;
   if (problems.empty()) return {};
-  return tl::unexpected(
+  return std::unexpected(
       output.fail(fmt::format("{}: internal error: the plan is not shown, because {}",
                               output.role(), report::problems_to_text(plan, {problems.front()}))));
 }
@@ -79,7 +79,7 @@ OrExit<plan::Plan> finish_plan(plan::Plan plan, const Snapshot& snapshot, const 
                                const Settings& settings, bool force, Output& output) {
   sign(plan, snapshot, settings, force, output);
   if (const auto holds = replay_fresh(plan, snapshot, part, force, output); !holds)
-    return tl::unexpected(holds.error());
+    return std::unexpected(holds.error());
   return plan;
 }
 
@@ -95,7 +95,7 @@ OrExit<void> write_page(const plan::Plan& plan, const std::string& file, Output&
 
 OrExit<void> write_html(const std::string& page, const std::string& file, Output& output) {
   if (const Status written = write_file(file, page, Readers::ByUmask); !written)
-    return tl::unexpected(output.fail_at(written.error()));
+    return std::unexpected(output.fail_at(written.error()));
   output.note(fmt::format("The report has been written to file '{}'\n", file));
   return {};
 }
@@ -118,7 +118,7 @@ std::string unmet_goals(const plan::Plan& plan, const Output& output) {
 OrExit<void> write_metrics(report::Metrics metrics, const std::string& file, Output& output) {
   metrics.label_all({{"cluster", output.cluster()}});
   if (const Status written = write_file(file, metrics.text(), Readers::ByUmask); !written)
-    return tl::unexpected(output.fail_at(written.error()));
+    return std::unexpected(output.fail_at(written.error()));
   return {};
 }
 
@@ -131,7 +131,7 @@ OrExit<void> write_files(const plan::Plan& plan, const OutputSettings& how, Outp
     if (const Status written =
             write_file(*how.plan_file, report::plan_to_json(plan), Readers::ByUmask);
         !written)
-      return tl::unexpected(output.fail_at(written.error()));
+      return std::unexpected(output.fail_at(written.error()));
     output.note(fmt::format("The plan has been written to file '{}'\n", *how.plan_file));
   }
   if (!how.metrics_file) return {};

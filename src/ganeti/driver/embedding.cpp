@@ -27,7 +27,7 @@ cli::OrExit<plan::Plan> plan_of_group(Snapshot snapshot, const Part& part, Silen
                             /*force=*/false, run.output);
   }
   const auto report = cli::plan_group(snapshot, part, {}, settings, {}, run.output);
-  if (!report) return tl::unexpected(report.error());
+  if (!report) return std::unexpected(report.error());
   return cli::finish_plan(report->plan(), snapshot, part, settings,
                           cli::is_forced(cluster, settings), run.output);
 }

@@ -184,7 +184,7 @@ OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part,
     if (auto told = explain_place(snapshot, part, settings, text, output)) return *told;
     std::string hint = near_name(text, snapshot.cluster.instances);
     if (hint.empty() && !index) hint = near_name(text, snapshot.cluster.nodes);
-    return tl::unexpected(output.fail_at(
+    return std::unexpected(output.fail_at(
         Error{fmt::format("option --explain: {}: no such instance or node in group {}{}",
                           quoted(text), snapshot.cluster[part.group].name, hint),
               {},

@@ -156,7 +156,7 @@ Option aim_flag(HbalSettings& settings, std::string_view option) {
 
 Option relief_value(HbalSettings& settings) {
   const auto read = [&settings](MaybeText value) {
-    return parse_thresholds(value.value_or("")).map([&](const Thresholds& levels) {
+    return parse_thresholds(value.value_or("")).transform([&](const Thresholds& levels) {
       settings.request.aim = aim::Relief{levels};
       note_task(settings, "--only-above");
     });
@@ -172,7 +172,9 @@ Option relief_value(HbalSettings& settings) {
 Option room_value(HbalSettings& settings) {
   std::optional<RoomRequest>& room = settings.tool.room;
   const auto read = [&room](MaybeText value) {
-    return parse_room(value.value_or("")).map([&](RoomRequest given) { room = std::move(given); });
+    return parse_room(value.value_or("")).transform([&](RoomRequest given) {
+      room = std::move(given);
+    });
   };
   return field::custom("SPEC", "string", read)
       .as_list(ListKind::Joined)

@@ -158,11 +158,11 @@ OrExit<std::vector<std::string>> moved_before(const HbalSettings& settings, Outp
   for (const std::string& path : settings.tool.earlier_plans) {
     if (settings.tool.keep_seconds && is_older_than(path, *settings.tool.keep_seconds)) continue;
     const auto text = read_input_raw(path);
-    if (!text) return tl::unexpected(output.fail_on_file(path, text.error()));
+    if (!text) return std::unexpected(output.fail_on_file(path, text.error()));
     const auto read = report::plan_from_json(*text, path);
-    if (!read) return tl::unexpected(output.fail_at(read.error()));
+    if (!read) return std::unexpected(output.fail_at(read.error()));
     if (read->plan.system != plan::System::Ganeti)
-      return tl::unexpected(
+      return std::unexpected(
           output.fail(fmt::format("hbal: --since: {} is not a plan for a Ganeti cluster\n", path)));
     for (const plan::Step& step : read->plan.steps) {
       if (step.subject.kind == "instance" && !step.to.is_null()) names.insert(step.subject.name);

@@ -271,7 +271,7 @@ OrExit<void> BalanceReport::print_commands(const std::string& file, Output& outp
     return {};
   }
   if (const auto written = write_file_raw(file, commands_script(lines)); !written) {
-    return tl::unexpected(output.fail_on_file(file, written.error()));
+    return std::unexpected(output.fail_on_file(file, written.error()));
   }
   output.say(fmt::format("The commands have been written to file '{}'\n", file));
   return {};

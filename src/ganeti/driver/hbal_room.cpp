@@ -179,7 +179,8 @@ OrExit<MoveAim> room_aim(const Snapshot& snapshot, const Part& part, const HbalS
   Result<MoveAim> found =
       (request.instance.empty() ? new_instance_aim : growth_aim)(snapshot, part, settings, request);
   if (found) return std::move(*found);
-  return tl::unexpected(output.fail(fmt::format("hbal: --make-room: {}\n", found.error().message)));
+  return std::unexpected(
+      output.fail(fmt::format("hbal: --make-room: {}\n", found.error().message)));
 }
 
 }  // namespace ballast::ganeti::cli

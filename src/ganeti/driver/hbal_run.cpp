@@ -17,7 +17,7 @@ OrExit<void> print_listings(const Cluster& cluster, const State& state, const Pa
     output.note(fmt::format("\n{} instance map:\n", when));
     const auto table = instance_table(cluster, state, part);
     if (!table)
-      return tl::unexpected(
+      return std::unexpected(
           output.fail(foreign_secondary_line(cluster, table.error(), part, output)));
     output.listing(*table);
   }
@@ -41,7 +41,7 @@ OrExit<void> print_plan(const Snapshot& snapshot, const Part& part, const Balanc
     }
   }
   if (report.result().stop == BalanceStop::ReferenceWouldDie) {
-    return tl::unexpected(
+    return std::unexpected(
         output.fail(missing_secondary_line(snapshot.cluster, report.result().state, part)));
   }
   output.say((report.found().is_settled ? std::string() : report.summary()) + fitted(text.remark));
@@ -79,15 +79,15 @@ OrExit<BalanceReport> plan_group(const Snapshot& snapshot, const Part& part, con
   if (auto listed =
           print_listings(cluster, snapshot.state, part, settings.output, "Initial", output);
       !listed) {
-    return tl::unexpected(listed.error());
+    return std::unexpected(listed.error());
   }
   if (has_preamble(settings))
     output.say(initial_score_text(snapshot, part, settings.output.verbosity));
   if (settings.tool.explained_instance) {
     const auto explained = explain_instance(snapshot, part, settings, output);
-    if (!explained) return tl::unexpected(explained.error());
+    if (!explained) return std::unexpected(explained.error());
     if (!has_preamble(settings) && !broken.empty()) output.say("\n" + broken);
-    return tl::unexpected(ballast::cli::kDone);
+    return std::unexpected(ballast::cli::kDone);
   }
 
   auto report = find_plan(snapshot, part, earlier, settings, is_cancelled, output);
@@ -97,12 +97,12 @@ OrExit<BalanceReport> plan_group(const Snapshot& snapshot, const Part& part, con
     return report;
   }
   if (auto printed = print_plan(snapshot, part, *report, settings, output); !printed)
-    return tl::unexpected(printed.error());
+    return std::unexpected(printed.error());
   if (settings.execute && !settings.source.luxi_socket && !report->result().steps.empty()) {
     const Exit status = output.fail_with("hbal: Execution of commands possible only on LUXI");
     // Ganeti's tests compare this error exactly, so scripts do not get the hint.
     output.hint("-X needs -L on the master node; -C prints the commands instead");
-    return tl::unexpected(status);
+    return std::unexpected(status);
   }
   return report;
 }

@@ -31,7 +31,7 @@ OrExit<MoveAim> even_unit_aim(const Cluster& cluster, const Part& part, const St
 
   const std::string known =
       joined(scored, ", ", [&](StorageKeyId id) { return to_string(cluster[id]); });
-  return tl::unexpected(
+  return std::unexpected(
       output.fail(fmt::format("hbal: --only-storage: no online node has {}; the nodes have: {}\n",
                               to_string(unit), known.empty() ? "no storage unit" : known)));
 }
@@ -100,7 +100,7 @@ OrExit<BalanceReport> find_plan(const Snapshot& snapshot, const Part& part, cons
                                 Output& output) {
   const Cluster& cluster = snapshot.cluster;
   auto chosen = aim_of(snapshot, part, settings, output);
-  if (!chosen) return tl::unexpected(chosen.error());
+  if (!chosen) return std::unexpected(chosen.error());
   MoveRequest request = settings.request;
   request.aim = std::move(*chosen);
   request.earlier = earlier;
@@ -117,7 +117,7 @@ OrExit<BalanceReport> find_plan(const Snapshot& snapshot, const Part& part, cons
   }
   if (!settings.tool.room && !request.aims_at<aim::Recovery, aim::Repair>()) {
     const auto names = moved_before(settings, output);
-    if (!names) return tl::unexpected(names.error());
+    if (!names) return std::unexpected(names.error());
     request.held = held_instances(snapshot, part, *names);
   }
 
@@ -133,7 +133,7 @@ OrExit<BalanceReport> find_plan(const Snapshot& snapshot, const Part& part, cons
     return is_aloud ? plan_aloud(snapshot, part, request, progress)
                     : plan_moves(snapshot, part, request);
   }();
-  if (!plan) return tl::unexpected(output.fail(fmt::format("hbal: {}\n", plan.error().message)));
+  if (!plan) return std::unexpected(output.fail(fmt::format("hbal: {}\n", plan.error().message)));
 
   PlanText text = text_around(snapshot, part, request, *plan);
   if (is_aloud && !plan->result.steps.empty()) text.heading.clear();

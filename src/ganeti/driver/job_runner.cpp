@@ -250,7 +250,7 @@ void add_input_changes(std::vector<std::string>& lines, std::string_view prefix,
   }
 }
 
-tl::unexpected<Error> unreadable(const Error& error) {
+std::unexpected<Error> unreadable(const Error& error) {
   return fail("cannot read the cluster again: " + error.message);
 }
 
@@ -421,7 +421,7 @@ RunLock::~RunLock() {
 
 Status RunLock::acquire(const std::string& group) const {
   constexpr auto kLastOffset = static_cast<std::size_t>(std::numeric_limits<std::int32_t>::max());
-  struct flock own {};
+  struct flock own{};
   own.l_type = F_RDLCK;
   own.l_whence = SEEK_SET;
   own.l_start =

@@ -29,13 +29,13 @@ OrExit<std::vector<Utilisation>> load_utilisation_file(const std::string& path,
                                                        std::vector<std::string>& empty_files,
                                                        Output& output) {
   const auto content = read_input_raw(path);
-  if (!content) return tl::unexpected(output.fail_on_file(path, content.error()));
+  if (!content) return std::unexpected(output.fail_on_file(path, content.error()));
   if (first_invalid_utf8(*content) != std::string_view::npos)
-    return tl::unexpected(fail_on_invalid_bytes(path, output));
+    return std::unexpected(fail_on_invalid_bytes(path, output));
   auto utilisation = read_utilisation(*content, path);
   if (!utilisation) {
     const Error& error = utilisation.error();
-    return tl::unexpected(
+    return std::unexpected(
         output.with_hint(output.fail_with("can't parse utilisation data: " + error.message),
                          fmt::format("{}:{}: expected an instance and 4 numbers (its CPU, memory, "
                                      "disk and network load), separated by spaces.",
@@ -171,7 +171,7 @@ OrExit<void> need_distinct_nodes(const Snapshot& snapshot, Output& output) {
   for (const InstanceId id : instance_ids(snapshot.cluster)) {
     const Placement& at = snapshot.state[id];
     if (at.secondary.is_none() || at.secondary != at.primary) continue;
-    return tl::unexpected(output.fail(
+    return std::unexpected(output.fail(
         fmt::format("{}: instance {} has {} as both its primary and its secondary node; this "
                     "output needs two different nodes\n",
                     output.role(), snapshot.cluster[id].name, snapshot.cluster[at.primary].name)));
@@ -184,7 +184,7 @@ OrExit<void> need_distinct_nodes(const Snapshot& snapshot, Output& output) {
 OrExit<void> need_unique_names(const Snapshot& snapshot, Output& output) {
   const auto duplicate = duplicate_name(snapshot);
   if (!duplicate) return need_distinct_nodes(snapshot, output);
-  return tl::unexpected(output.fail(
+  return std::unexpected(output.fail(
       fmt::format("{}: {}; this output needs unique names\n", output.role(), *duplicate)));
 }
 
@@ -224,20 +224,20 @@ std::string name_of_master(const Cluster& cluster) {
 
 OrExit<Snapshot> load_snapshot(const Settings& settings, Output& output, Newcomers newcomers) {
   if (const auto refused = check_sources(settings.source, output); !refused)
-    return tl::unexpected(refused.error());
+    return std::unexpected(refused.error());
   std::vector<std::string> empty_files;
   auto utilisation = load_utilisation(settings.load, empty_files, output);
-  if (!utilisation) return tl::unexpected(utilisation.error());
+  if (!utilisation) return std::unexpected(utilisation.error());
   auto snapshot = read_source(settings, output);
-  if (!snapshot) return tl::unexpected(snapshot.error());
+  if (!snapshot) return std::unexpected(snapshot.error());
   output.set_cluster(name_of_master(snapshot->cluster));
   if (const auto stored = apply_storage_file(*snapshot, settings, false, output); !stored)
-    return tl::unexpected(output.fail_at(stored.error()));
+    return std::unexpected(output.fail_at(stored.error()));
   detach_request_instances(*snapshot, settings.source);
   for (const std::string& path : empty_files)
     warn_of_empty_file(*snapshot, "-U", path, "loads", output);
   if (const Status added = add_nodes(*snapshot, settings.limits.added_nodes); !added)
-    return tl::unexpected(output.fail_at(added.error()));
+    return std::unexpected(output.fail_at(added.error()));
   PipelineOptions options = pipeline_options(settings.load, std::move(*utilisation));
   std::optional<Exit> given_up;
   options.measured_loads = [&](Snapshot& attached) -> Status {
@@ -247,26 +247,26 @@ OrExit<Snapshot> load_snapshot(const Settings& settings, Output& output, Newcome
     return fail("monitoring data");
   };
   const auto inconsistent = run_pipeline(*snapshot, options);
-  if (given_up) return tl::unexpected(*given_up);
+  if (given_up) return std::unexpected(*given_up);
   if (!inconsistent) {
     std::vector<std::string> names = options.selected_instances;
     names.insert(names.end(), options.excluded_instances.begin(), options.excluded_instances.end());
-    return tl::unexpected(
+    return std::unexpected(
         output.with_hint(fail_on_loading(inconsistent.error(), output),
                          name_hint(names, snapshot->cluster.instances, "instance")));
   }
   if (const auto known = check_default_storage(*snapshot, settings.load, output); !known)
-    return tl::unexpected(known.error());
+    return std::unexpected(known.error());
   print_warnings(*snapshot, *inconsistent, settings.output.verbosity, output);
   if (settings.output.verbosity != 0) warn_of_unused_load(snapshot->cluster, options, output);
   if (speaks_by_name(settings)) {
     if (const auto unique = need_unique_names(*snapshot, output); !unique)
-      return tl::unexpected(unique.error());
+      return std::unexpected(unique.error());
   }
   snapshot->cluster.is_saved_in_full |=
       needs_parameters(snapshot->cluster) || !settings.request.aims_at<aim::Greedy>();
   if (const auto ruled = apply_rules(*snapshot, settings.limits, output, newcomers); !ruled)
-    return tl::unexpected(ruled.error());
+    return std::unexpected(ruled.error());
   return std::move(*snapshot);
 }
 
@@ -275,16 +275,16 @@ OrExit<void> apply_rules(Snapshot& snapshot, const LimitSettings& limits, Output
   std::vector<RuleSpec> specs = rules_of_tags(snapshot.cluster, newcomers);
   for (const std::string& path : limits.rule_files) {
     const auto text = read_input_raw(path);
-    if (!text) return tl::unexpected(output.fail_on_file(path, text.error()));
+    if (!text) return std::unexpected(output.fail_on_file(path, text.error()));
     auto rules = read_rules(*text, path);
-    if (!rules) return tl::unexpected(output.fail_at(rules.error()));
+    if (!rules) return std::unexpected(output.fail_at(rules.error()));
     if (rules->empty()) warn_of_empty_file(snapshot, "--rules", path, "rules", output);
     for (RuleSpec& rule : *rules) specs.push_back(std::move(rule));
   }
   specs.insert(specs.end(), limits.rules.begin(), limits.rules.end());
   if (specs.empty()) return {};
   const auto warnings = set_rules(snapshot, std::move(specs), newcomers);
-  if (!warnings) return tl::unexpected(output.fail_at(warnings.error()));
+  if (!warnings) return std::unexpected(output.fail_at(warnings.error()));
   for (const std::string& warning : *warnings) output.note(fmt::format("Warning: {}\n", warning));
   return {};
 }
@@ -295,7 +295,7 @@ OrExit<void> apply_limits(Snapshot& snapshot, const LimitSettings& limits, Outpu
         output.with_hint(output.fail_with(set.error().message),
                          name_hint(limits.offline_nodes, snapshot.cluster.nodes, "node"));
     output.note("\n");  // htools ends this error with an empty line.
-    return tl::unexpected(status);
+    return std::unexpected(status);
   }
   if (limits.min_disk > 1)
     output.note("Warning: --min-disk is a fraction from 0 to 1, so no node can take a disk\n");
@@ -303,7 +303,7 @@ OrExit<void> apply_limits(Snapshot& snapshot, const LimitSettings& limits, Outpu
   if (limits.max_cpu) set_max_cpu(snapshot, *limits.max_cpu);
   if (limits.reserves.empty()) return {};
   if (const Status set = set_reserves(snapshot, limits.reserves); !set)
-    return tl::unexpected(output.fail_at(set.error()));
+    return std::unexpected(output.fail_at(set.error()));
   return {};
 }
 
@@ -337,7 +337,7 @@ OrExit<Part> named_group(const Snapshot& snapshot, const std::string& text, Outp
     if (is_called(group, text)) found.push_back(id);
   }
   if (found.size() == 1) return part_of(snapshot.cluster, snapshot.state, found.front());
-  return tl::unexpected(output.with_hint(
+  return std::unexpected(output.with_hint(
       output.fail(fmt::format("Node group {} not found. Node group list is:\n{}Error: Aborting.\n",
                               text, indented_names(all))),
       "-G takes the exact name or the UUID of one node group."));
@@ -351,12 +351,12 @@ OrExit<Part> choose_group(const Snapshot& snapshot, const std::optional<std::str
   if (group) return named_group(snapshot, *group, output);
   if (parts.size() == 1) return std::move(parts.front());
   if (parts.empty())
-    return tl::unexpected(output.with_hint(output.fail_with("No groups found by splitCluster?!"),
-                                           "The snapshot has no nodes."));
+    return std::unexpected(output.with_hint(output.fail_with("No groups found by splitCluster?!"),
+                                            "The snapshot has no nodes."));
   std::vector<const Group*> all;
   all.reserve(parts.size());
   for (const Part& part : parts) all.push_back(&snapshot.cluster[part.group]);
-  return tl::unexpected(
+  return std::unexpected(
       output.with_hint(output.fail(fmt::format("Found multiple node groups:\n{}Error: Aborting.\n",
                                                indented_names(all))),
                        fmt::format("{} works on one node group at a time. Select one with -G NAME.",
@@ -368,12 +368,12 @@ namespace {
 OrExit<Measurements> read_file_measurements(const std::string& path, Collector collector,
                                             Output& output) {
   auto text = read_input_raw(path);
-  if (!text) return tl::unexpected(output.fail_on_file(path, text.error()));
+  if (!text) return std::unexpected(output.fail_on_file(path, text.error()));
   auto measurements = read_monitoring_file(std::move(*text), collector);
   if (measurements) return std::move(*measurements);
   if (measurements.error().message == json::kBadBytes)
-    return tl::unexpected(fail_on_invalid_bytes(path, output));
-  return tl::unexpected(
+    return std::unexpected(fail_on_invalid_bytes(path, output));
+  return std::unexpected(
       output.with_hint(output.fail_with("can't parse MonD data: " + measurements.error().message),
                        "--mond-data takes a JSON list of objects with \"node\" and \"reports\"; "
                        "see ballast-sources(7)."));
@@ -389,7 +389,7 @@ OrExit<void> apply_monitoring(Snapshot& snapshot, const Settings& settings, Outp
   Measurements measurements;
   if (load.monitoring_file) {
     auto from_file = read_file_measurements(*load.monitoring_file, collector, output);
-    if (!from_file) return tl::unexpected(from_file.error());
+    if (!from_file) return std::unexpected(from_file.error());
     measurements = std::move(*from_file);
   } else if (!load.ignore_dynamic) {
     measurements = fetch_measurements(snapshot.cluster, collector, http_options(settings.source));
@@ -397,7 +397,7 @@ OrExit<void> apply_monitoring(Snapshot& snapshot, const Settings& settings, Outp
   if (load.ignore_dynamic) return {};
   const Status applied = apply_measurements(snapshot, measurements, collector);
   if (applied) return {};
-  return tl::unexpected(output.fail_at(
+  return std::unexpected(output.fail_at(
       {fmt::format("{}: {}; {}, or omit --mond", load.monitoring_file.value_or("--mond"),
                    applied.error().message,
                    load.monitoring_file ? "complete the file"
@@ -408,7 +408,7 @@ OrExit<void> apply_monitoring(Snapshot& snapshot, const Settings& settings, Outp
 OrExit<void> save_text(const std::string& content, const std::string& path, std::string_view when,
                        Output& output) {
   if (const auto written = write_file_raw(path, content); !written) {
-    return tl::unexpected(output.fail_on_file(path, written.error()));
+    return std::unexpected(output.fail_on_file(path, written.error()));
   }
   output.note(fmt::format("The cluster state {} has been written to file '{}'\n", when, path));
   return {};
@@ -423,7 +423,7 @@ OrExit<void> save_part(const Cluster& cluster, const State& state, const Part& p
                        const std::string& path, std::string_view when, Output& output) {
   const auto content = write_text(with_free_memory_of(cluster, state), state, part);
   if (!content)
-    return tl::unexpected(
+    return std::unexpected(
         output.fail(foreign_secondary_line(cluster, content.error(), part, output)));
   return save_text(*content, path, when, output);
 }

@@ -81,7 +81,7 @@ OrExit<Started<Of>> start_tool(const Frame& frame, OptionTable (*own)(Of&),
       {shared_table(settings), own == nullptr ? OptionTable() : own(settings), std::move(more)});
   auto arguments = read_command_line(
       frame, settings, tool_options(frame.usage.tool, std::move(table)), invocation, streams);
-  if (!arguments) return tl::unexpected(arguments.error());
+  if (!arguments) return std::unexpected(arguments.error());
   Output output(streams, frame.usage.tool, invocation.program, settings.output.format);
   return Started<Of>{std::move(settings), std::move(*arguments), std::move(output)};
 }

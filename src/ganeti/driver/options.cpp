@@ -159,7 +159,7 @@ Status set_node_fields(std::optional<std::vector<std::string>>& fields, MaybeTex
 }
 
 Status set_transfer_rate(std::optional<double>& rate_mib, MaybeText value) {
-  return ballast::cli::parse_positive(value.value_or("")).map([&](double rate) {
+  return ballast::cli::parse_positive(value.value_or("")).transform([&](double rate) {
     rate_mib = rate;
   });
 }

@@ -213,13 +213,13 @@ OrExit<std::vector<std::string>> read_command_line(const Frame& frame, Settings&
   if (usage.footer.empty()) usage.footer = help_examples(usage.tool);
   auto opening = ballast::cli::open_command_line(usage, options, invocation.words, streams,
                                                  frame.completion_of_arguments);
-  if (opening.status) return tl::unexpected(*opening.status);
+  if (opening.status) return std::unexpected(*opening.status);
   drop_unused_storage_default(settings.source, invocation.words);
   if (const auto& file = settings.output.output_file) streams.write_to(*file, Readers::ByUmask);
   const bool takes_arguments = !frame.completion_of_arguments.empty() || frame.hides_arguments;
   if (!opening.arguments.empty() && !takes_arguments) {
     Output output(streams, usage.tool, invocation.program, settings.output.format);
-    return tl::unexpected(output.with_hint(
+    return std::unexpected(output.with_hint(
         output.fail_with("This program doesn't take any arguments."),
         argument_hint(options, invocation.words, opening.arguments.front(), streams)));
   }

@@ -90,7 +90,7 @@ std::string file_hint(const std::string& path, const FileError& error);
 /// An exit status; everything is printed already.
 using Exit = int;
 template <class T>
-using OrExit = tl::expected<T, Exit>;
+using OrExit = std::expected<T, Exit>;
 
 /// A tool's command line: the texts of --help (`usage.tool` is the role).
 struct Frame {

@@ -24,7 +24,7 @@ namespace {
 
 constexpr std::int64_t kMostNodes = 10'000;
 
-tl::unexpected<Error> refuse(std::string_view spec, std::string_view why) {
+std::unexpected<Error> refuse(std::string_view spec, std::string_view why) {
   return fail(fmt::format("option --add-node: {}: {}", quoted(spec), why));
 }
 
@@ -254,7 +254,7 @@ OrExit<void> check_default_storage(Snapshot& snapshot, const LoadSettings& load,
     const bool is_misspelled =
         !is_shared_storage_type(wanted.type) &&
         std::ranges::any_of(held, [&](StorageKeyId id) { return cluster[id].type == wanted.type; });
-    if (is_misspelled) return tl::unexpected(output.fail_at({text, {}}));
+    if (is_misspelled) return std::unexpected(output.fail_at({text, {}}));
     output.note(fmt::format("Warning: {}\n", text));
     snapshot.input_warnings.push_back({"UNKNOWN_STORAGE_UNIT", text});
   }

@@ -175,12 +175,12 @@ OrExit<Snapshot> read_as_answered(const Settings& settings, Output& output) {
   const LoadSettings& load = settings.load;
   if (!load.utilisation_files.empty() || load.monitoring || load.monitoring_file ||
       !load.exclusion_prefixes.empty()) {
-    return tl::unexpected(
+    return std::unexpected(
         output.wrong_usage("--dynu-file, --mond, --mond-data and --exclusion-tags cannot be used "
                            "with -I for a plan of hail"));
   }
   auto document = read_request_file(*settings.source.allocator_file, load, {}, output);
-  if (!document) return tl::unexpected(document.error());
+  if (!document) return std::unexpected(document.error());
   return std::move(document->snapshot);
 }
 
@@ -196,18 +196,18 @@ OrExit<Snapshot> read_snapshot(const plan::Plan& plan, Settings settings, Output
 
 OrExit<PlanScene> scene_of(const plan::Plan& plan, OrExit<Snapshot> snapshot,
                            const Settings& settings, Output& output) {
-  if (!snapshot) return tl::unexpected(snapshot.error());
+  if (!snapshot) return std::unexpected(snapshot.error());
   if (const auto unique = need_unique_names(*snapshot, output); !unique)
-    return tl::unexpected(unique.error());
+    return std::unexpected(unique.error());
   if (const auto limited = apply_limits(*snapshot, settings.limits, output); !limited)
-    return tl::unexpected(limited.error());
+    return std::unexpected(limited.error());
   std::optional<std::string> group = settings.group;
   const Value* planned_group = plan.cluster.find("group");
   if (!group && planned_group != nullptr && planned_group->is_string()) {
     group = *planned_group->get<std::string>();
     const auto is_planned = [&](const Group& known) { return is_called(known, *group); };
     if (std::ranges::none_of(snapshot->cluster.groups, is_planned)) {
-      return tl::unexpected(output.fail_at(
+      return std::unexpected(output.fail_at(
           {fmt::format("the plan is for the node group {}, which this snapshot does not have",
                        quoted(*group)),
            {}}));
@@ -216,7 +216,7 @@ OrExit<PlanScene> scene_of(const plan::Plan& plan, OrExit<Snapshot> snapshot,
   Part part = whole_part(snapshot->cluster);
   if (group) {
     const auto chosen = choose_group(*snapshot, group, output);
-    if (!chosen) return tl::unexpected(chosen.error());
+    if (!chosen) return std::unexpected(chosen.error());
     part = *chosen;
   }
   const Value* forced = plan.options.find("ignore-soft-errors");
@@ -297,7 +297,7 @@ OrExit<PlanScene> load_recorded_scene(const plan::Plan& plan, const Settings& se
   if (!scene || !settings.source.luxi_socket) return scene;
 
   auto faults = read_mirror_faults(plan, *scene, settings.source);
-  if (!faults) return tl::unexpected(output.fail_at(faults.error()));
+  if (!faults) return std::unexpected(output.fail_at(faults.error()));
   scene->mirror_faults = std::move(*faults);
   return scene;
 }
@@ -372,7 +372,7 @@ bool fills_mirror(const plan::Step& step) {
 
 /// Whether the instance of `step` is on the nodes that `end` of one of its steps names.
 bool is_at_some(const plan::Plan& plan, const PlanScene& scene, const plan::Step& step,
-                Value plan::Step::*end) {
+                Value plan::Step::* end) {
   const Cluster& cluster = scene.snapshot.cluster;
   const auto index = resolve_name(cluster.instances, step.subject.name);
   if (!index) return false;

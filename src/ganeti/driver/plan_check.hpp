@@ -43,7 +43,7 @@ bool is_reapplied_option(std::string_view key);
 report::PlanCheck check_plan(const plan::Plan& plan, const PlanScene& scene);
 
 /// A new plan, or the steps (numbers of the old plan) that stand in its way.
-using PlanOrProblems = tl::expected<plan::Plan, std::vector<plan::StepProblem>>;
+using PlanOrProblems = std::expected<plan::Plan, std::vector<plan::StepProblem>>;
 
 /// What is left when the snapshot shows that some steps are made, and somebody says that those up
 /// to the number `made` are. Steps that cannot be made any more are left out, each with its reason
@@ -55,9 +55,9 @@ PlanOrProblems remaining_plan(const plan::Plan& plan, const PlanScene& scene, in
 PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int made);
 /// The snapshot as it is once what is left of the plan is made, the memory that nodes report as
 /// free included.
-tl::expected<Snapshot, std::vector<plan::StepProblem>> snapshot_after(const plan::Plan& plan,
-                                                                      const PlanScene& scene,
-                                                                      int made);
+std::expected<Snapshot, std::vector<plan::StepProblem>> snapshot_after(const plan::Plan& plan,
+                                                                       const PlanScene& scene,
+                                                                       int made);
 
 /// load_recorded_scene() for `hplan after`. Only this also adds the nodes of the plan's --add-node,
 /// because its result is a simulation too. No step can really run on such a node.

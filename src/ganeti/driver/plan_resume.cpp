@@ -414,18 +414,18 @@ PlanOrProblems remaining_plan(const plan::Plan& plan, const PlanScene& scene, in
   Continuation next = continue_in(ready.snapshot, plan, made);
   const Start start{ready.snapshot.cluster, ready.snapshot.state};
   PlanProgress& progress = next.progress;
-  if (is_strict && !progress.problems.empty()) return tl::unexpected(std::move(progress.problems));
+  if (is_strict && !progress.problems.empty()) return std::unexpected(std::move(progress.problems));
   if (auto unsynced = unsynced_steps(plan, scene, next); !unsynced.empty())
-    return tl::unexpected(std::move(unsynced));
+    return std::unexpected(std::move(unsynced));
   Rest rest = rest_after(next);
   std::vector<plan::StepProblem> left_out;
   if (!is_strict) left_out = leave_out_what_fails(rest, ready);
   if (auto down = unskippable(plan, scene.snapshot.cluster, left_out); !down.empty())
-    return tl::unexpected(std::move(down));
-  if (!left_out.empty() && rest.plan.steps.empty()) return tl::unexpected(std::move(left_out));
+    return std::unexpected(std::move(down));
+  if (!left_out.empty() && rest.plan.steps.empty()) return std::unexpected(std::move(left_out));
   replace_removals(rest.plan, scene);
   auto problems = complete(rest.plan, scene, start, scene.force);
-  if (!problems.empty()) return tl::unexpected(renamed(std::move(problems), rest.numbers));
+  if (!problems.empty()) return std::unexpected(renamed(std::move(problems), rest.numbers));
   std::ranges::stable_sort(left_out, {}, &plan::StepProblem::step);
   tell_left_out(plan, left_out, rest.plan);
   for (const int n : next.interrupted) {
@@ -467,7 +467,7 @@ namespace {
 PlanOrProblems revert_whole_steps(const plan::Plan& plan, const PlanScene& scene, int made_steps) {
   const Cluster& cluster = scene.snapshot.cluster;
   PlanProgress progress = progress_of(cluster, scene.snapshot.state, plan, made_steps);
-  if (!progress.problems.empty()) return tl::unexpected(std::move(progress.problems));
+  if (!progress.problems.empty()) return std::unexpected(std::move(progress.problems));
   const bool is_untouched = std::ranges::none_of(progress.is_done, [](bool done) { return done; });
   Start start{cluster, scene.snapshot.state};
   plan::Plan made = plan;
@@ -475,7 +475,7 @@ PlanOrProblems revert_whole_steps(const plan::Plan& plan, const PlanScene& scene
     // A drain may exceed soft limits, but its -O does not apply to this snapshot.
     PlanState state(cluster, scene.snapshot.state, scene.part.nodes, true, plan);
     if (auto report = plan::replay(plan, state); !report.problems.empty())
-      return tl::unexpected(std::move(report.problems));
+      return std::unexpected(std::move(report.problems));
     start = {state.cluster(), state.state()};
   } else {
     plan::keep_steps(made, progress.is_done);
@@ -499,7 +499,7 @@ PlanOrProblems revert_whole_steps(const plan::Plan& plan, const PlanScene& scene
   // The state that the plan left may have been against policy itself: then so is the way back.
   if (!complete(*back, scene, start, scene.force).empty()) {
     if (auto hard = complete(*back, scene, start, true); !hard.empty())
-      return tl::unexpected(renamed(std::move(hard), numbers));
+      return std::unexpected(renamed(std::move(hard), numbers));
     // With this option, hplan accepts the steps when it checks this plan.
     if (!back->options.is_map()) back->options = Value::map();
     back->options.set("ignore-soft-errors", true);
@@ -535,17 +535,17 @@ PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int mad
   return back;
 }
 
-tl::expected<Snapshot, std::vector<plan::StepProblem>> snapshot_after(const plan::Plan& plan,
-                                                                      const PlanScene& scene,
-                                                                      int made) {
+std::expected<Snapshot, std::vector<plan::StepProblem>> snapshot_after(const plan::Plan& plan,
+                                                                       const PlanScene& scene,
+                                                                       int made) {
   Snapshot now = scene.snapshot;
   Continuation next = continue_in(now, plan, made);
-  if (!next.progress.problems.empty()) return tl::unexpected(std::move(next.progress.problems));
+  if (!next.progress.problems.empty()) return std::unexpected(std::move(next.progress.problems));
   Rest rest = rest_after(next);
   PlanState state(now.cluster, now.state, scene.part.nodes, scene.force, rest.plan);
   auto report = plan::replay(rest.plan, state);
   if (!report.problems.empty())
-    return tl::unexpected(renamed(std::move(report.problems), rest.numbers));
+    return std::unexpected(renamed(std::move(report.problems), rest.numbers));
   Snapshot after = now;
   after.cluster = with_free_memory_of(state.cluster(), state.state());
   after.state = state.state();

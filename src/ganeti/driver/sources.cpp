@@ -22,13 +22,13 @@ namespace {
 
 OrExit<Snapshot> read_text_file(const std::string& path, const LoadSettings& load, Output& output) {
   const auto content = read_input_raw(path);
-  if (!content) return tl::unexpected(fail_on_opening(path, content.error(), output));
+  if (!content) return std::unexpected(fail_on_opening(path, content.error(), output));
   if (first_invalid_utf8(*content) != std::string_view::npos)
-    return tl::unexpected(fail_on_invalid_bytes(path, output));
+    return std::unexpected(fail_on_invalid_bytes(path, output));
   std::string hint;
   auto snapshot = read_text(*content, path, TextOptions{load.ignore_storage}, hint);
   if (!snapshot)
-    return tl::unexpected(output.with_hint(fail_on_loading(snapshot.error(), output), hint));
+    return std::unexpected(output.with_hint(fail_on_loading(snapshot.error(), output), hint));
   // A file for htools has no parameters, so the output for it stays that of htools.
   for (const CodedText& warning : snapshot->input_warnings) {
     if (warning.code == "UNKNOWN_COLUMN") output.note(fmt::format("Warning: {}\n", warning.text));
@@ -82,7 +82,7 @@ OrExit<void> check_sources(const SourceSettings& source, Output& output) {
     output.hint(
         "use only one of -m, -L and -t; the configuration file and BALLAST_ variables can set them "
         "too");
-    return tl::unexpected(status);
+    return std::unexpected(status);
   }
   return {};
 }
@@ -92,7 +92,7 @@ OrExit<Snapshot> read_source(const Settings& settings, Output& output) {
   const auto loaded = [&output](Result<Snapshot> snapshot,
                                 std::string_view hint = "") -> OrExit<Snapshot> {
     if (!snapshot)
-      return tl::unexpected(output.with_hint(fail_on_loading(snapshot.error(), output), hint));
+      return std::unexpected(output.with_hint(fail_on_loading(snapshot.error(), output), hint));
     return std::move(*snapshot);
   };
   if (!source.rapi_address.empty()) {
@@ -216,14 +216,14 @@ OrExit<IallocatorDocument> read_document(std::string text, const std::string& pa
   if (document) return std::move(*document);
   const Error& error = document.error();
   const std::string file = path == "-" ? "<stdin>" : path;
-  if (error.message == json::kBadBytes) return tl::unexpected(fail_on_invalid_bytes(file, output));
+  if (error.message == json::kBadBytes) return std::unexpected(fail_on_invalid_bytes(file, output));
   if (error.place.file.empty() && error.place.line > 0) {
-    return tl::unexpected(
+    return std::unexpected(
         output.with_hint(output.fail_with(error.message), syntax_hint(file, error.place)));
   }
   const Exit status = refuse_request(error.message, how, output);
-  if (how.always_answer) return tl::unexpected(status);
-  return tl::unexpected(output.with_hint(
+  if (how.always_answer) return std::unexpected(status);
+  return std::unexpected(output.with_hint(
       status,
       fmt::format("ballast-iallocator(5) describes the allocator request that {} must contain.",
                   file)));
@@ -247,7 +247,7 @@ Exit refuse_request(const std::string& message, const RequestReading& how, Outpu
 OrExit<IallocatorDocument> read_request_file(const std::string& path, const LoadSettings& load,
                                              const RequestReading& how, Output& output) {
   auto text = read_input_raw(path);
-  if (!text) return tl::unexpected(output.fail_on_file(path, text.error()));
+  if (!text) return std::unexpected(output.fail_on_file(path, text.error()));
   auto document = read_document(std::move(*text), path, load, load.static_kvm_memory, how, output);
   if (!document) return document;
   for (const std::string& warning : document->snapshot.warnings)
@@ -259,9 +259,9 @@ OrExit<IallocatorDocument> read_request_file(const std::string& path, const Load
 OrExit<Snapshot> read_request_source(const std::string& path, const LoadSettings& load,
                                      Output& output) {
   auto text = read_input_raw(path);
-  if (!text) return tl::unexpected(fail_on_opening(path, text.error(), output));
+  if (!text) return std::unexpected(fail_on_opening(path, text.error(), output));
   auto document = read_document(std::move(*text), path, load, 0, {}, output);
-  if (!document) return tl::unexpected(document.error());
+  if (!document) return std::unexpected(document.error());
   // load_snapshot prints the warnings. htools prints them here too.
   if (!document->snapshot.cluster.has_storage) output.note(inconsistency_text(document->warnings));
   return std::move(document->snapshot);

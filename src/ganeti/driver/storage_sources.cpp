@@ -82,7 +82,7 @@ class StorageSources {
   Status use(const std::string& path) {
     return read_saved_units(path, settings_.load)
         .and_then([&](Snapshot saved) { return overlay(path, std::move(saved)); })
-        .map_error([&](Error error) { return in_file(std::move(error), path); });
+        .transform_error([&](Error error) { return in_file(std::move(error), path); });
   }
 
   /// Query jobs come before the default file, because it misses changes outside Ganeti.

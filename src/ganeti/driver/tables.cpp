@@ -110,8 +110,8 @@ std::int64_t floor_gib(std::int64_t mib) { return mib >> 10; }
 
 }  // namespace
 
-tl::expected<std::string, NodeId> instance_table(const Cluster& cluster, const State& state,
-                                                 const Part& part) {
+std::expected<std::string, NodeId> instance_table(const Cluster& cluster, const State& state,
+                                                  const Part& part) {
   TextTable table;
   table.columns = {{"F", Align::Left},        {"Name", Align::Left},     {"Pri_node", Align::Left},
                    {"Sec_node", Align::Left}, {"Auto_bal", Align::Left}, {"vcpu", Align::Right},
@@ -123,7 +123,7 @@ tl::expected<std::string, NodeId> instance_table(const Cluster& cluster, const S
     std::string secondary;
     if (!placement.secondary.is_none()) {
       if (!std::binary_search(part.nodes.begin(), part.nodes.end(), placement.secondary)) {
-        return tl::unexpected(placement.secondary);
+        return std::unexpected(placement.secondary);
       }
       secondary = cluster[placement.secondary].name;
     }

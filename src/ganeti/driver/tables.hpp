@@ -54,8 +54,8 @@ std::string node_listing(const Cluster& cluster, const State& state, std::span<c
 
 /// The table of instances, header row first. A secondary that is not among `nodes`: its id (the
 /// reference dies there).
-tl::expected<std::string, NodeId> instance_table(const Cluster& cluster, const State& state,
-                                                 const Part& part);
+std::expected<std::string, NodeId> instance_table(const Cluster& cluster, const State& state,
+                                                  const Part& part);
 
 /// "PREFIX_KEY=VALUE" and a newline, as a shell reads it: the value stands between single quotes
 /// unless it has only letters, digits and points. Unlike in htools, a quote inside is escaped.

@@ -171,13 +171,13 @@ class AimSearch {
   }
 
   Result<AimResult> operator()(const aim::RoomForNew& aim) const {
-    return room_for_new(problem_, aim).map([](MovePlan plan) {
+    return room_for_new(problem_, aim).transform([](MovePlan plan) {
       return AimResult{std::move(plan)};
     });
   }
 
   Result<AimResult> operator()(const aim::RoomForGrowth& aim) const {
-    return room_for_growth(problem_, aim).map([](MovePlan plan) {
+    return room_for_growth(problem_, aim).transform([](MovePlan plan) {
       return AimResult{std::move(plan)};
     });
   }
@@ -341,7 +341,7 @@ Result<MovePlan> plan_moves(const Snapshot& snapshot, const Part& part,
   const SearchControl control{trials, clock, progress};
 
   Result<AimResult> found = find_steps(snapshot, problem, request, control);
-  if (!found) return tl::unexpected(found.error());
+  if (!found) return std::unexpected(found.error());
   const Steps& steps = found->plan.result.steps;
   const bool is_forced = request.options.ignore_soft_errors || cluster.is_recovering;
   const bool is_verified = steps.empty() || request.observer.replays_steps;

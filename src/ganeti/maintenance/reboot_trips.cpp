@@ -86,12 +86,12 @@ class GroupTrips {
         trips_(cluster, state) {}
 
   /// Fails with an instance that would not come back if it left.
-  tl::expected<RebootGroup, NotMoved> run(bool mirrored_first) {
+  std::expected<RebootGroup, NotMoved> run(bool mirrored_first) {
     if (mirrored_first) {
       for (const NodeId node : draft_.nodes) send_primaries_away(node, true);
     }
     for (const NodeId node : draft_.nodes) empty(node);
-    return trips_.return_all().map([&](std::vector<MadeMove>&& returns) {
+    return trips_.return_all().transform([&](std::vector<MadeMove>&& returns) {
       return RebootGroup{draft_.nodes, std::move(departures_), std::move(returns)};
     });
   }
@@ -109,7 +109,7 @@ class GroupTrips {
   /// Moves the instance there and knows the way back, or tells why not. Nothing that moves to make
   /// way for a reboot lands on a node that reboots at the same time. (A swap leaves the copy on
   /// the node that reboots: that is what it is for.)
-  tl::expected<MadeMove, plan::Blocked> leave(InstanceId i, const Placement& to) {
+  std::expected<MadeMove, plan::Blocked> leave(InstanceId i, const Placement& to) {
     const Placement& now = state()[i];
     const bool is_swap = to.primary == now.secondary && to.secondary == now.primary;
     plan::Blocked blocked;
@@ -118,21 +118,21 @@ class GroupTrips {
       blocked.text = cluster_[node].name + " reboots at the same time";
       blocked.gate = "reboots_together";
       blocked.observed = cluster_[node].name;
-      return tl::unexpected(std::move(blocked));
+      return std::unexpected(std::move(blocked));
     }
     if (const NodeId node = foreign_node_on_trip(cluster_, now, to); !node.is_none()) {
       blocked.text = other_group_text(cluster_, node);
-      return tl::unexpected(std::move(blocked));
+      return std::unexpected(std::move(blocked));
     }
     const auto known = staying_.find(i);
-    auto made = known != staying_.end() ? tl::unexpected(known->second) : trips_.leave(i, to);
+    auto made = known != staying_.end() ? std::unexpected(known->second) : trips_.leave(i, to);
     if (made) return *made;
     blocked.text = refusal_text(cluster_, state(), cluster_[i], made.error());
     const auto of_set = set_refusals_.find(i);
     if (made.error().rule == Rule::KeptTogether && of_set != set_refusals_.end())
       blocked.text += "; " + of_set->second;
     set_rule(blocked, cluster_, made.error());
-    return tl::unexpected(std::move(blocked));
+    return std::unexpected(std::move(blocked));
   }
 
   /// The same for places that the search did not think of: `place` makes one of each other node of
@@ -234,9 +234,8 @@ class GroupTrips {
     const auto made = leave(i, *told);
     if (made) return departures_.push_back({i, node, *made});
     const NodeId primary = state()[i].primary;
-    const auto other = leave_for_any(i, [primary](NodeId mirror) {
-      return Placement{primary, mirror, 0};
-    });
+    const auto other =
+        leave_for_any(i, [primary](NodeId mirror) { return Placement{primary, mirror, 0}; });
     if (other) return departures_.push_back({i, node, other});
     departures_.push_back({.instance = i, .node = node, .obstacle = made.error()});
   }

@@ -16,7 +16,7 @@
 namespace ballast::ganeti {
 namespace {
 
-using Evaluation = tl::expected<MoveEffect, Refusal>;
+using Evaluation = std::expected<MoveEffect, Refusal>;
 
 /// What all kinds of moves start from: the nodes without the instance.
 class Mover {
@@ -128,7 +128,7 @@ MoveEffect effect_of(const Placement& placement, std::array<MoveEffect::Changed,
   return effect;
 }
 
-tl::unexpected<Refusal> refuse(const Refusal& why) { return tl::unexpected<Refusal>(why); }
+std::unexpected<Refusal> refuse(const Refusal& why) { return std::unexpected<Refusal>(why); }
 
 Evaluation Mover::failover() {
   if (secondary_.is_none())

@@ -50,12 +50,12 @@ struct MoveEffect {
 };
 
 /// A missing secondary where the reference dies (drbd without one): reason Internal, rule Internal.
-tl::expected<MoveEffect, Refusal> evaluate(const Cluster& cluster, const State& state,
-                                           InstanceId instance, Move move, bool force);
+std::expected<MoveEffect, Refusal> evaluate(const Cluster& cluster, const State& state,
+                                            InstanceId instance, Move move, bool force);
 /// What a move would give if no rule forbade it; fails only where there is no secondary to work
 /// with.
-tl::expected<MoveEffect, Refusal> evaluate_unchecked(const Cluster& cluster, const State& state,
-                                                     InstanceId instance, Move move);
+std::expected<MoveEffect, Refusal> evaluate_unchecked(const Cluster& cluster, const State& state,
+                                                      InstanceId instance, Move move);
 void apply(State& state, InstanceId instance, MoveEffect&& effect);
 
 /// "f r:node3 f": aliases.

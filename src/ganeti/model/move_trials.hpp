@@ -65,9 +65,9 @@ class StatesOf final : public NodeStates {
 
 /// As evaluate(), but neither reserves nor unknown units are looked at. Nodes are looked up in the
 /// order in which the reference needs them, which tells what it dies of.
-tl::expected<MoveEffect, Refusal> evaluate_on(const Cluster& cluster, const NodeStates& nodes,
-                                              const InstanceRef& instance, Move move,
-                                              Checks checks);
+std::expected<MoveEffect, Refusal> evaluate_on(const Cluster& cluster, const NodeStates& nodes,
+                                               const InstanceRef& instance, Move move,
+                                               Checks checks);
 
 // A state on which steps are tried and taken back: what each step replaced is kept, so that no copy
 // of the whole state is needed.

@@ -236,8 +236,8 @@ std::optional<Refusal> offline_target(const Cluster& cluster, const Placement& b
 
 }  // namespace
 
-tl::expected<MoveEffect, Refusal> evaluate_forced(const Cluster& cluster, const State& state,
-                                                  InstanceId id, Move move) {
+std::expected<MoveEffect, Refusal> evaluate_forced(const Cluster& cluster, const State& state,
+                                                   InstanceId id, Move move) {
   auto effect = evaluate(cluster, state, id, move, true);
   // Nor does a new secondary need any memory on the primary node.
   if (effect || state[id].secondary.is_none()) return effect;
@@ -266,35 +266,35 @@ tl::expected<MoveEffect, Refusal> evaluate_forced(const Cluster& cluster, const 
     no = check_rules(cluster, {id, &instance, state[id], effect->placement, move.joined > 0},
                      view_of(state));
   }
-  if (no) return tl::unexpected(*no);
+  if (no) return std::unexpected(*no);
   return effect;
 }
 
-tl::expected<MoveEffect, Refusal> RoundTrips::evaluate_to(InstanceId instance, const Placement& to,
-                                                          Move& move) const {
+std::expected<MoveEffect, Refusal> RoundTrips::evaluate_to(InstanceId instance, const Placement& to,
+                                                           Move& move) const {
   const Placement& before = state_[instance];
   const auto single = move_between(cluster_[instance], before, to);
-  if (!single) return tl::unexpected(Refusal{});
+  if (!single) return std::unexpected(Refusal{});
   const std::int32_t joined = move.joined;
   move = *single;
   move.joined = joined;
   if (const auto why = offline_target(cluster_, before, to, move.target))
-    return tl::unexpected(*why);
+    return std::unexpected(*why);
   return evaluate_forced(cluster_, state_, instance, move);
 }
 
-tl::expected<MadeMove, Refusal> RoundTrips::make(InstanceId instance, const Placement& to,
-                                                 std::int32_t joined) {
+std::expected<MadeMove, Refusal> RoundTrips::make(InstanceId instance, const Placement& to,
+                                                  std::int32_t joined) {
   MadeMove made{instance, {}, state_[instance], {}};
   made.move.joined = joined;
   auto effect = evaluate_to(instance, to, made.move);
-  if (!effect) return tl::unexpected(effect.error());
+  if (!effect) return std::unexpected(effect.error());
   made.after = effect->placement;
   apply(state_, instance, std::move(*effect));
   return made;
 }
 
-tl::expected<MadeMove, Refusal> RoundTrips::leave(InstanceId instance, const Placement& to) {
+std::expected<MadeMove, Refusal> RoundTrips::leave(InstanceId instance, const Placement& to) {
   const Placement before = state_[instance];
   std::vector<std::pair<NodeId, NodeState>> old;
   for (const NodeId node : {before.primary, before.secondary, to.primary, to.secondary}) {
@@ -312,17 +312,17 @@ tl::expected<MadeMove, Refusal> RoundTrips::leave(InstanceId instance, const Pla
   }
   for (auto& [node, state] : old) state_[node] = std::move(state);
   state_[instance] = before;
-  return tl::unexpected(back.error());
+  return std::unexpected(back.error());
 }
 
-tl::expected<std::vector<MadeMove>, NotMoved> RoundTrips::leave_together(
+std::expected<std::vector<MadeMove>, NotMoved> RoundTrips::leave_together(
     const std::vector<std::pair<InstanceId, Placement>>& set) {
   const auto count = static_cast<std::int32_t>(set.size());
   const State before = state_;
   std::vector<MadeMove> moves;
   const auto give_up = [&](InstanceId instance, const Refusal& why) {
     state_ = before;
-    return tl::unexpected(NotMoved{instance, why});
+    return std::unexpected(NotMoved{instance, why});
   };
   for (const auto& [instance, to] : set) {
     auto made = make(instance, to, count - static_cast<std::int32_t>(moves.size()));
@@ -339,13 +339,13 @@ tl::expected<std::vector<MadeMove>, NotMoved> RoundTrips::leave_together(
   return moves;
 }
 
-tl::expected<std::vector<MadeMove>, NotMoved> RoundTrips::return_all() {
+std::expected<std::vector<MadeMove>, NotMoved> RoundTrips::return_all() {
   std::vector<MadeMove> moves;
   for (; !away_.empty(); away_.pop_back()) {
     const auto& [left, joined] = away_.back();
     const InstanceId instance = left.instance;
     const auto made = make(instance, left.before, joined);
-    if (!made) return tl::unexpected(NotMoved{instance, made.error()});
+    if (!made) return std::unexpected(NotMoved{instance, made.error()});
     moves.push_back(*made);
   }
   return moves;

@@ -48,8 +48,8 @@ plan::Step start_step(const Cluster& cluster, int n, InstanceId instance);
 
 /// evaluate() with only the hard rules. Unlike htools, a migration to the secondary is not refused
 /// for lack of disk space or spindles, or for an unknown storage unit: it leaves the disks alone.
-tl::expected<MoveEffect, Refusal> evaluate_forced(const Cluster& cluster, const State& state,
-                                                  InstanceId id, Move move);
+std::expected<MoveEffect, Refusal> evaluate_forced(const Cluster& cluster, const State& state,
+                                                   InstanceId id, Move move);
 
 struct MadeMove {
   InstanceId instance;
@@ -73,21 +73,21 @@ class RoundTrips {
   [[nodiscard]] const State& state() const { return state_; }
 
   /// Moves the instance to `to`, unless the move or the way back from it is refused.
-  tl::expected<MadeMove, Refusal> leave(InstanceId instance, const Placement& to);
+  std::expected<MadeMove, Refusal> leave(InstanceId instance, const Placement& to);
   /// The same for instances that a rule keeps together: all of them in this order, or none.
-  tl::expected<std::vector<MadeMove>, NotMoved> leave_together(
+  std::expected<std::vector<MadeMove>, NotMoved> leave_together(
       const std::vector<std::pair<InstanceId, Placement>>& set);
   /// Takes back all moves since the last call, the last first; the moves that do it, or the first
   /// instance that has no way back any more (the trips are then of no further use).
-  tl::expected<std::vector<MadeMove>, NotMoved> return_all();
+  std::expected<std::vector<MadeMove>, NotMoved> return_all();
 
  private:
   /// What the one move to `to`, which it tells, would give; its `joined` is taken as it is.
-  tl::expected<MoveEffect, Refusal> evaluate_to(InstanceId instance, const Placement& to,
-                                                Move& move) const;
+  std::expected<MoveEffect, Refusal> evaluate_to(InstanceId instance, const Placement& to,
+                                                 Move& move) const;
   /// `joined`: see Move.
-  tl::expected<MadeMove, Refusal> make(InstanceId instance, const Placement& to,
-                                       std::int32_t joined);
+  std::expected<MadeMove, Refusal> make(InstanceId instance, const Placement& to,
+                                        std::int32_t joined);
 
   const Cluster& cluster_;
   State state_;

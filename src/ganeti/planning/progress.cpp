@@ -220,8 +220,8 @@ PlanProgress progress_of(const Cluster& cluster, const State& state, const plan:
   return progress;
 }
 
-tl::expected<plan::Plan, std::vector<plan::StepProblem>> reversed_plan(const Cluster& cluster,
-                                                                       const plan::Plan& plan) {
+std::expected<plan::Plan, std::vector<plan::StepProblem>> reversed_plan(const Cluster& cluster,
+                                                                        const plan::Plan& plan) {
   const StepResolver resolver(cluster);
   std::vector<plan::StepProblem> problems;
   std::vector<plan::Step> steps;
@@ -264,7 +264,7 @@ tl::expected<plan::Plan, std::vector<plan::StepProblem>> reversed_plan(const Clu
   }
   if (!problems.empty()) {
     std::ranges::stable_sort(problems, {}, &plan::StepProblem::step);
-    return tl::unexpected(std::move(problems));
+    return std::unexpected(std::move(problems));
   }
   reverse_waits(plan, steps);
   plan::Plan back;

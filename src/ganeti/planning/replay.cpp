@@ -32,8 +32,8 @@ namespace {
 using plan::Problem;
 using plan::ProblemKind;
 
-tl::unexpected<Problem> problem(ProblemKind kind, std::string text) {
-  return tl::unexpected<Problem>({kind, std::move(text)});
+std::unexpected<Problem> problem(ProblemKind kind, std::string text) {
+  return std::unexpected<Problem>({kind, std::move(text)});
 }
 
 Problem refused(const Cluster& cluster, const State& state, InstanceId id, const Refusal& refusal) {
@@ -96,7 +96,7 @@ StepResolver::StepResolver(const Cluster& cluster) : cluster_(cluster) {
   for (const InstanceId id : instance_ids(cluster)) instances_.emplace(cluster[id].name, id);
 }
 
-tl::expected<Placement, Problem> StepResolver::placement(const Value& value) const {
+std::expected<Placement, Problem> StepResolver::placement(const Value& value) const {
   Placement placement;
   for (const auto& [key, node] :
        {std::pair{"primary", &placement.primary}, std::pair{"secondary", &placement.secondary}}) {
@@ -114,7 +114,7 @@ tl::expected<Placement, Problem> StepResolver::placement(const Value& value) con
   return placement;
 }
 
-tl::expected<ResolvedStep, Problem> StepResolver::resolve(const plan::Step& step) const {
+std::expected<ResolvedStep, Problem> StepResolver::resolve(const plan::Step& step) const {
   if (step.subject.kind == "node") {
     const auto node = nodes_.find(step.subject.name);
     if (node != nodes_.end()) return ResolvedStep{node->second, {}, {}, {}, {}, {}};
@@ -133,9 +133,9 @@ tl::expected<ResolvedStep, Problem> StepResolver::resolve(const plan::Step& step
   if (step.from.is_null() && step.to.is_null())
     return ResolvedStep{{}, {}, {}, {}, {}, known->second};
   const auto from = placement(step.from);
-  if (!from) return tl::unexpected<Problem>(from.error());
+  if (!from) return std::unexpected<Problem>(from.error());
   const auto to = placement(step.to);
-  if (!to) return tl::unexpected<Problem>(to.error());
+  if (!to) return std::unexpected<Problem>(to.error());
   if (is_tier_change(step.action)) {
     const auto tier = tier_after(cluster_, step);
     if (!tier || from->primary != to->primary)

@@ -62,11 +62,11 @@ class StepResolver {
  public:
   explicit StepResolver(const Cluster& cluster);
 
-  [[nodiscard]] tl::expected<ResolvedStep, plan::Problem> resolve(const plan::Step& step) const;
+  [[nodiscard]] std::expected<ResolvedStep, plan::Problem> resolve(const plan::Step& step) const;
   [[nodiscard]] const Cluster& cluster() const { return cluster_; }
 
  private:
-  [[nodiscard]] tl::expected<Placement, plan::Problem> placement(const Value& value) const;
+  [[nodiscard]] std::expected<Placement, plan::Problem> placement(const Value& value) const;
 
   const Cluster& cluster_;
   std::unordered_map<std::string_view, NodeId> nodes_;
@@ -171,8 +171,8 @@ PlanProgress progress_of(const Cluster& cluster, const State& state, const plan:
 /// The way back from the end of `plan`: its moves and power switches reversed, last first, with
 /// commands and costs; reboots, stops and starts are left out. Problems where a step has no move
 /// back.
-tl::expected<plan::Plan, std::vector<plan::StepProblem>> reversed_plan(const Cluster& cluster,
-                                                                       const plan::Plan& plan);
+std::expected<plan::Plan, std::vector<plan::StepProblem>> reversed_plan(const Cluster& cluster,
+                                                                        const plan::Plan& plan);
 
 // Replay of a balancing plan on a fresh state: each step must be a legal move, leave the placement
 // that it promised and give the score that it printed, to the last bit.

@@ -298,7 +298,7 @@ class ClusterFinder {
     client_.set_namespace(name_space);
     for (const std::string& name : names) {
       auto objects = client_.get(kind.resource(), name);
-      if (!objects) return tl::unexpected(objects.error());
+      if (!objects) return std::unexpected(objects.error());
       for (doc::Tree& object : *objects) add_live(name_space, std::move(object));
     }
     return {};
@@ -317,7 +317,7 @@ class ClusterFinder {
         append_once(names, cluster_name(one->object, name_space));
         if (kind.owner == Operator::TidbV1) append_once(names, object_name(one->object));
       }
-      Reply<void> read = tl::unexpected(failure);
+      Reply<void> read = std::unexpected(failure);
       if (failure.kind == Failure::Kind::Denied && !names.empty() && !namespaces.empty())
         read = get_by_name(kind, name_space, names);
       if (!read) unread_.push_back({&kind, name_space, read.error()});

@@ -287,7 +287,7 @@ Objections RollObserver::unmet(const RollFact& fact) {
     case FactKind::HealthyData:
       return unmet_in_fdb(fact);
     case FactKind::ReadyPod:
-      return list(namespace_in(words[0]), {"pods"}).map([&](const Objects* pods) {
+      return list(namespace_in(words[0]), {"pods"}).transform([&](const Objects* pods) {
         // After an interrupted drain, an evicted pod can still be Ready.
         const doc::Tree* pod = find_by(*pods, words[1], object_name);
         return unless(
@@ -296,12 +296,12 @@ Objections RollObserver::unmet(const RollFact& fact) {
       });
     case FactKind::SettledPods:
       return list(namespace_in(words[0]), {"pods", "--selector=" + words[1]})
-          .map([&](const Objects* pods) {
+          .transform([&](const Objects* pods) {
             return unless(std::ranges::none_of(*pods, is_terminating),
                           words[0] + ": a pod is still terminating");
           });
     case FactKind::Budget:
-      return list(words[0], {"poddisruptionbudgets.policy"}).map([&](const Objects* budgets) {
+      return list(words[0], {"poddisruptionbudgets.policy"}).transform([&](const Objects* budgets) {
         const doc::Tree* budget = find_by(*budgets, words[1], object_name);
         return unless(
             budget == nullptr || has_recovered(*budget, last_count(fact)),
@@ -327,7 +327,7 @@ Objections RollObserver::unreverted(const RollFact& fact) {
   if (fact.kind == FactKind::Label || fact.kind == FactKind::Cordon)
     return unless_marked(fact, false);
   if (fact.kind == FactKind::Maintenance) {
-    return unmet(fact).map([&](const Words& found) {
+    return unmet(fact).transform([&](const Words& found) {
       return unless(!found.empty(), fact.words[0] + ": the zone is still under maintenance");
     });
   }

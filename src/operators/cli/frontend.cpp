@@ -99,7 +99,7 @@ void Frontend::record_command(cli::GivenOptions given, std::span<const std::stri
 
 engine::OrErrors<engine::Request> Frontend::request(std::string_view command) const {
   if (const auto valid = database->check_usage(*this, command); !valid)
-    return tl::unexpected(valid.error());
+    return std::unexpected(valid.error());
   const OutputOptions& wanted = settings.output;
   if (is_health_command(command) && wanted.format == Format::Shell)
     return no_shell_form(database->program, command);

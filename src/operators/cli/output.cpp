@@ -242,7 +242,7 @@ void Output::print(const engine::Response& response) const {
 
 Answer Output::deliver(const engine::Response& response,
                        const std::optional<OwnReport>& own) const {
-  if (const auto written = write_files(response); !written) return tl::unexpected(written.error());
+  if (const auto written = write_files(response); !written) return std::unexpected(written.error());
 
   cli::Standing standing;
   if (own) {

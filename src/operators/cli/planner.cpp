@@ -113,8 +113,8 @@ std::string render_answer(const OutputOptions& settings, const report::Document&
   return cli::render_document(document, {text.substr(0, text.find('\n')), "", {}}, settings.format);
 }
 
-tl::unexpected<std::vector<Diagnostic>> no_shell_form(const Program& program,
-                                                      std::string_view command) {
+std::unexpected<std::vector<Diagnostic>> no_shell_form(const Program& program,
+                                                       std::string_view command) {
   return wrong_usage(
       {std::string(program.usage_code), "--format",
        fmt::format("{} makes no plan: expected one of text|brief|json|markdown|html", command)});

@@ -19,14 +19,14 @@
 namespace ballast::operators {
 
 /// An exit status, or what is wrong with the question.
-using Answer = tl::expected<int, std::vector<Diagnostic>>;
+using Answer = std::expected<int, std::vector<Diagnostic>>;
 
-inline tl::unexpected<std::vector<Diagnostic>> refusal(Diagnostic diagnostic) {
-  return tl::unexpected(std::vector<Diagnostic>{std::move(diagnostic)});
+inline std::unexpected<std::vector<Diagnostic>> refusal(Diagnostic diagnostic) {
+  return std::unexpected(std::vector<Diagnostic>{std::move(diagnostic)});
 }
 
 /// What the command line alone says wrong.
-inline tl::unexpected<std::vector<Diagnostic>> wrong_usage(Diagnostic diagnostic) {
+inline std::unexpected<std::vector<Diagnostic>> wrong_usage(Diagnostic diagnostic) {
   diagnostic.fault = Fault::Usage;
   return refusal(std::move(diagnostic));
 }
@@ -51,8 +51,8 @@ struct Program {
 std::string render_answer(const OutputOptions& settings, const report::Document& document,
                           std::string text);
 /// What a subcommand that makes no plan says to --format shell.
-tl::unexpected<std::vector<Diagnostic>> no_shell_form(const Program& program,
-                                                      std::string_view command);
+std::unexpected<std::vector<Diagnostic>> no_shell_form(const Program& program,
+                                                       std::string_view command);
 
 /// A plan that its own check refutes is never shown.
 int refuse_broken(const Program& program, const OutputOptions& settings,

@@ -35,7 +35,7 @@ Status read_time(std::optional<std::int64_t>& into, cli::OptionValue value) {
 Status read_node_selector(std::string& into, cli::OptionValue value) {
   into = value.value_or("");
   if (into.empty()) return fail("expected a label selector, such as pool=db");
-  return kube::parse_selector(into).map([](const kube::Selector&) {});
+  return kube::parse_selector(into).transform([](const kube::Selector&) {});
 }
 
 cli::Option goals(Settings& s) {
@@ -43,7 +43,7 @@ cli::Option goals(Settings& s) {
     if (!s.inputs.later_stages.empty())
       return fail("only the first stage can have a goal; give it before --then");
     into.emplace_back(value.value_or(""));
-    return parse_goal(into).map([](const Goal&) {});
+    return parse_goal(into).transform([](const Goal&) {});
   };
   return cli::field::parsed(s.goals, "GOAL", "none", read);
 }
@@ -65,7 +65,7 @@ Option gate_option(OutputOptions& output, const SubcommandRoles& roles) {
 
 cli::Option for_stage(const cli::Option& binding, Settings& settings,
                       std::vector<std::string>& first,
-                      std::vector<std::string> StageOptions::*later) {
+                      std::vector<std::string> StageOptions::* later) {
   return binding.then([&settings, &first, later] {
     if (settings.inputs.later_stages.empty()) return;
     (settings.inputs.later_stages.back().*later).push_back(first.back());

@@ -106,7 +106,7 @@ bool lacks_goal_edit(const Query& query) {
 Answer with_unused_inputs(const InputSet& inputs, std::string_view usage_code, Response response) {
   if (!inputs.unused.empty() && response.plan && !response.check &&
       response.plan->result == plan::Outcome::NoChange) {
-    return tl::unexpected(mapped(inputs.unused, [&](const Error& error) {
+    return std::unexpected(mapped(inputs.unused, [&](const Error& error) {
       return Diagnostic{std::string(usage_code), "-", error.message, error.place};
     }));
   }
@@ -235,9 +235,9 @@ OrErrors<void> check_answerable(const InputSet& inputs, const Request& request,
                     Fault::Usage});
 }
 
-tl::unexpected<std::vector<Diagnostic>> broken_plan(const std::vector<std::string>& problems) {
+std::unexpected<std::vector<Diagnostic>> broken_plan(const std::vector<std::string>& problems) {
   assert(!problems.empty());
-  return tl::unexpected(mapped(problems, [](const std::string& problem) {
+  return std::unexpected(mapped(problems, [](const std::string& problem) {
     return Diagnostic{"", "-", problem, {}, Fault::Internal};
   }));
 }

@@ -159,11 +159,11 @@ struct Response {
 };
 
 template <class T>
-using OrErrors = tl::expected<T, std::vector<Diagnostic>>;
+using OrErrors = std::expected<T, std::vector<Diagnostic>>;
 using Answer = OrErrors<Response>;
 
-inline tl::unexpected<std::vector<Diagnostic>> rejection(Diagnostic error) {
-  return tl::unexpected(std::vector{std::move(error)});
+inline std::unexpected<std::vector<Diagnostic>> rejection(Diagnostic error) {
+  return std::unexpected(std::vector{std::move(error)});
 }
 
 /// Rejects a question that the database's own responses cannot answer. `object` is the kind of its
@@ -172,7 +172,7 @@ OrErrors<void> check_answerable(const InputSet& inputs, const Request& request,
                                 std::string_view usage_code, std::string_view object);
 
 /// A plan that fails its replay is never returned. Each problem becomes an internal error.
-tl::unexpected<std::vector<Diagnostic>> broken_plan(const std::vector<std::string>& problems);
+std::unexpected<std::vector<Diagnostic>> broken_plan(const std::vector<std::string>& problems);
 
 /// Loads one database and simulates the question. For a Roll, it returns the pool.
 using Simulator = std::function<Answer(const InputSet&, const Request&)>;

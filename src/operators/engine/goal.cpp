@@ -582,7 +582,7 @@ void GoalAnswer::add_to(plan::Plan& plan) const {
 }
 
 Result<GoalAnswer> search_goal(const Goal& goal, const GoalSpace& space) {
-  return model_node(goal, space).map([&](const kube::Machine* model) {
+  return model_node(goal, space).transform([&](const kube::Machine* model) {
     return GoalSearch(goal, space, *model).run();
   });
 }

@@ -253,10 +253,10 @@ plan::Plan procedure_of(std::span<const PlannedStage> stages, std::size_t count)
   return procedure;
 }
 
-tl::unexpected<std::vector<Diagnostic>> errors_in_stage(std::size_t index,
-                                                        std::vector<Diagnostic> errors) {
+std::unexpected<std::vector<Diagnostic>> errors_in_stage(std::size_t index,
+                                                         std::vector<Diagnostic> errors) {
   for (Diagnostic& error : errors) error.message += fmt::format(" (stage {})", index + 1);
-  return tl::unexpected(std::move(errors));
+  return std::unexpected(std::move(errors));
 }
 
 std::string manifest_digest(const operators::Sources& manifests) {

@@ -58,8 +58,8 @@ Answer answer_stages(const Query& query, const Planner& planner);
 plan::Plan procedure_of(std::span<const PlannedStage> stages, std::size_t count);
 
 /// Says in which stage, counted from 0, the errors are.
-tl::unexpected<std::vector<Diagnostic>> errors_in_stage(std::size_t index,
-                                                        std::vector<Diagnostic> errors);
+std::unexpected<std::vector<Diagnostic>> errors_in_stage(std::size_t index,
+                                                         std::vector<Diagnostic> errors);
 
 /// Identifies the manifests, whatever their file names, comments, layout and free text are.
 std::string manifest_digest(const operators::Sources& manifests);

@@ -245,7 +245,7 @@ Answer recheck_edit(const Query& query, const Planner& planner) {
 
   Answer today = answer_stages(query, planner);
   if (!today || !query.request.asks<Edit, Goal>()) return today;
-  return check_whole_edit(query, planner, *today).map([&] { return std::move(*today); });
+  return check_whole_edit(query, planner, *today).transform([&] { return std::move(*today); });
 }
 
 }  // namespace ballast::engine

@@ -110,7 +110,7 @@ class ProcedureCheck {
 
   Answer run() {
     const Answer idle = planner_(today_.as_trial());
-    if (!idle) return tl::unexpected(idle.error());
+    if (!idle) return std::unexpected(idle.error());
     using State = report::StageProgress::State;
     report::StageProgress progress = applied_stages(*idle);
     if (progress.applied > 0 && !idle->edit.shows_progress) progress.state = State::Unknown;
@@ -300,7 +300,7 @@ Answer recheck_procedure(const Query& query, const Planner& planner) {
                       "a procedure has no single edit to undo; plan the old values on the current "
                       "cluster, with --then if they need several stages"});
   auto edits = saved_edits(query);
-  if (!edits) return tl::unexpected(edits.error());
+  if (!edits) return std::unexpected(edits.error());
   return ProcedureCheck(query, std::move(*edits), planner).run();
 }
 

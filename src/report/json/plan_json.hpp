@@ -26,7 +26,7 @@ struct FieldError {
 };
 
 /// The plan of a document; unknown keys are errors.
-tl::expected<plan::Plan, FieldError> plan_from_value(const Value& document);
+std::expected<plan::Plan, FieldError> plan_from_value(const Value& document);
 
 // The keys of a plan, once for writing and for reading, in the documented order. An archive offers
 //   required(key, field)  always written, must be there

@@ -175,7 +175,7 @@ class Reader {
   }
   static void read(const Value& value, Value& field) { field = value; }
   template <class T>
-  requires std::is_enum_v<T>
+    requires std::is_enum_v<T>
   void read(const Value& value, T& field) {
     const auto* text = value.get<std::string>();
     std::vector<std::string> words;
@@ -203,7 +203,7 @@ class Reader {
     }
   }
   template <class T>
-  requires std::is_class_v<T>
+    requires std::is_class_v<T>
   void read(const Value& value, T& fields) {
     Reader reader(value, path_, error_);
     reader.system_key = system_key;
@@ -268,7 +268,7 @@ void note_other_verdict(const std::string& stored, plan::Plan& plan) {
 
 }  // namespace
 
-tl::expected<plan::Plan, FieldError> plan_from_value(const Value& document) {
+std::expected<plan::Plan, FieldError> plan_from_value(const Value& document) {
   std::optional<FieldError> error = kind_error(document);
   plan::Plan plan;
   if (!error) {
@@ -303,7 +303,7 @@ tl::expected<plan::Plan, FieldError> plan_from_value(const Value& document) {
     }
     if (!error) note_other_verdict(verdict, plan);
   }
-  if (error) return tl::unexpected<FieldError>(std::move(*error));
+  if (error) return std::unexpected<FieldError>(std::move(*error));
   return plan;
 }
 

@@ -38,14 +38,14 @@ class Loader {
         invalid_(std::move(invalid)),
         evidence_("W-INPUTS-DISAGREE", inputs.is_one_capture) {}
 
-  tl::expected<Loaded, std::vector<Diagnostic>> load() {
+  std::expected<Loaded, std::vector<Diagnostic>> load() {
     rank();
     specifications();
     sources_.status = read_status(result_.current_documents, sources_.base, errors_);
     sources_.pd = read_pd_output(inputs_.responses, evidence_, errors_);
     for (const std::string& text : given_.orders) add_order(text);
     sources_.infra = read_infra(inputs_, sources_.kube, sources_.base, evidence_, errors_);
-    if (!errors_.empty()) return tl::unexpected(errors_.told());
+    if (!errors_.empty()) return std::unexpected(errors_.told());
 
     if (result_.current) relate_sides(*result_.current, result_.desired);
     sources_.current = result_.current ? &*result_.current : nullptr;
@@ -53,17 +53,17 @@ class Loader {
     sources_.profile = result_.profile;
     reconcile();
     apply_budgets();
-    if (!errors_.empty()) return tl::unexpected(errors_.told());
+    if (!errors_.empty()) return std::unexpected(errors_.told());
     compare_sides();
     keep_source();
     return std::move(result_);
   }
 
-  tl::expected<Loaded, std::vector<Diagnostic>> load_on(const Loaded& base) {
+  std::expected<Loaded, std::vector<Diagnostic>> load_on(const Loaded& base) {
     base_ = &base;
     specifications();
     for (const std::string& text : given_.orders) add_order(text);
-    if (!errors_.empty()) return tl::unexpected(errors_.told());
+    if (!errors_.empty()) return std::unexpected(errors_.told());
 
     if (result_.current) relate_sides(*result_.current, result_.desired);
     result_.live = base.live;
@@ -690,9 +690,9 @@ SpecOptions selection_of(const operators::Selection& selection, const Options& o
   return {options.cluster, selection.name, selection.name_space, {}, false};
 }
 
-tl::expected<Loaded, std::vector<Diagnostic>> load_inputs(const operators::InputSet& inputs,
-                                                          const operators::Selection& selection,
-                                                          const Options& options) {
+std::expected<Loaded, std::vector<Diagnostic>> load_inputs(const operators::InputSet& inputs,
+                                                           const operators::Selection& selection,
+                                                           const Options& options) {
   auto loaded = Loader(inputs, selection, options).load();
   if (loaded || inputs.current.empty() || inputs.desired.empty()) return loaded;
   // An invalid current spec must not keep the edit that corrects it from being planned.
@@ -700,9 +700,9 @@ tl::expected<Loaded, std::vector<Diagnostic>> load_inputs(const operators::Input
   return corrected ? std::move(corrected) : std::move(loaded);
 }
 
-tl::expected<Loaded, std::vector<Diagnostic>> load_edit(const operators::InputSet& inputs,
-                                                        const operators::Selection& selection,
-                                                        Options options, const Loaded& base) {
+std::expected<Loaded, std::vector<Diagnostic>> load_edit(const operators::InputSet& inputs,
+                                                         const operators::Selection& selection,
+                                                         Options options, const Loaded& base) {
   options.default_name = base.style.default_name;
   auto loaded = Loader(inputs, selection, options).load_on(base);
   // Only a whole load lets the desired spec correct an invalid current one.

@@ -49,15 +49,15 @@ struct Loaded {
 
 /// Reads, merges and validates both sides. The error is everything that is wrong, sorted. All
 /// inputs must have been readable, and `selection` must include what a capture says.
-tl::expected<Loaded, std::vector<Diagnostic>> load_inputs(const operators::InputSet& inputs,
-                                                          const operators::Selection& selection,
-                                                          const Options& options);
+std::expected<Loaded, std::vector<Diagnostic>> load_inputs(const operators::InputSet& inputs,
+                                                           const operators::Selection& selection,
+                                                           const Options& options);
 
 /// Reads only the manifests again, and takes the running state from `base`. The selection may
 /// differ from that of `base` in further assignments, which must not adopt any running pod.
-tl::expected<Loaded, std::vector<Diagnostic>> load_edit(const operators::InputSet& inputs,
-                                                        const operators::Selection& selection,
-                                                        Options options, const Loaded& base);
+std::expected<Loaded, std::vector<Diagnostic>> load_edit(const operators::InputSet& inputs,
+                                                         const operators::Selection& selection,
+                                                         Options options, const Loaded& base);
 
 struct PdCluster {
   Loaded loaded{};
@@ -65,7 +65,7 @@ struct PdCluster {
 };
 
 /// For inputs that have nothing but the output of pd-ctl.
-tl::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(
+std::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(
     const operators::InputSet& inputs, const operators::Selection& selection,
     const Options& options);
 

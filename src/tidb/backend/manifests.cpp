@@ -326,7 +326,7 @@ WrongKey no_such_key(const std::string& key, std::optional<std::string_view> nea
 }
 
 /// `advice` is for a key that is not simply misspelled.
-tl::unexpected<Error> reject_key(const WrongKey& wrong, const std::string& advice) {
+std::unexpected<Error> reject_key(const WrongKey& wrong, const std::string& advice) {
   return fail(
       fmt::format("there is no field {}{}", quoted(wrong.key),
                   wrong.near.empty() ? advice : "; the nearest key is " + quoted(wrong.near)));
@@ -479,7 +479,7 @@ Status assign(Documents& side, const std::string& assignment, const std::string&
     return set_through_config(side.values, typed_assignment(chart, path + value));
   }
   const auto object = target_object(side, object_name, path);
-  if (!object) return tl::unexpected(object.error());
+  if (!object) return std::unexpected(object.error());
   cut_prefix(path, "spec");
   const operators::Schema& schema = with_crd(input_schema(**object), side, **object);
   const auto keys = path_keys(path);

@@ -99,7 +99,7 @@ void assume_the_rest(Live& live) {
 
 }  // namespace
 
-tl::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(
+std::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(
     const operators::InputSet& inputs, const operators::Selection& selection,
     const Options& options) {
   std::vector<std::string> outages;
@@ -119,7 +119,7 @@ tl::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(
   sources.current = sources.desired = &spec;
   sources.base.scheduling = std::make_shared<const kube::SchedulingState>();
   sources.pd = read_pd_output(responses, evidence, errors);
-  if (!errors.empty()) return tl::unexpected(errors.told());
+  if (!errors.empty()) return std::unexpected(errors.told());
   name_by_addresses(sources.pd, spec);
 
   PdCluster cluster{.url = sources.pd.client_url.empty() ? "http://127.0.0.1:2379"
@@ -139,7 +139,7 @@ tl::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(
                  response.place);
     live.cluster_id = response.cluster_id;
   }
-  if (!errors.empty()) return tl::unexpected(errors.told());
+  if (!errors.empty()) return std::unexpected(errors.told());
 
   for (const CodedText& doubt : evidence.doubts())
     live.doubts.push_back({doubt.code, "", doubt.text});

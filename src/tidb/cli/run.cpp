@@ -65,7 +65,7 @@ operators::Answer convert(const LoadedCluster& cluster, const Frontend& frontend
                                 : Conversion{{list_form(side, options, errors)}, {}};
   const Documents stored = stored_objects(cluster.loaded.current_documents);
   for (const doc::Tree& object : result.objects) check_output(object, stored, errors);
-  if (!errors.empty()) return tl::unexpected(errors.told());
+  if (!errors.empty()) return std::unexpected(errors.told());
 
   engine::Response response{.file_warnings = engine::unused_warnings(cluster.inputs),
                             .assumptions = cluster.assumptions};
@@ -85,9 +85,9 @@ operators::Answer run_subcommand(const Frontend& frontend, std::string_view comm
   const auto request = frontend.request(command);
   const auto inputs =
       request.and_then([&](const auto& asked) { return frontend.read(asked, command); });
-  if (!inputs) return tl::unexpected(inputs.error());
+  if (!inputs) return std::unexpected(inputs.error());
   const auto cluster = load_cluster(*inputs, *request, frontend.own_as<Options>());
-  if (!cluster) return tl::unexpected(cluster.error());
+  if (!cluster) return std::unexpected(cluster.error());
   return convert(*cluster, frontend, streams);
 }
 

@@ -54,7 +54,7 @@ engine::OrErrors<operators::StateFiles> stage_files(const LoadedCluster& cluster
                   selection_of(cluster.selection, cluster.options), order_of(outcome), errors);
   const Documents stored = stored_objects(current);
   for (const Stage& stage : stages) check_output(stage.document, stored, errors);
-  if (!errors.empty()) return tl::unexpected(errors.told());
+  if (!errors.empty()) return std::unexpected(errors.told());
 
   operators::StateFiles files;
   for (const Stage& stage : stages) {
@@ -105,13 +105,13 @@ engine::OrErrors<void> add_files(const LoadedCluster& cluster, const Input& inpu
   if (cluster.request.wants_stages && input.current &&
       !contains(input.desired.edits, Edit::Kind::Rejected, &Edit::kind)) {
     auto stages = stage_files(cluster, outcome);
-    if (!stages) return tl::unexpected(stages.error());
+    if (!stages) return std::unexpected(stages.error());
     response.stages = std::move(*stages);
   }
 
   if (!cluster.request.wants_state) return {};
   auto state = next_state(cluster.loaded, input, outcome, cluster.request.stop_after);
-  if (!state) return tl::unexpected(state.error());
+  if (!state) return std::unexpected(state.error());
   response.state = std::move(*state);
   return {};
 }
@@ -137,7 +137,7 @@ engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const Input
 engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*/) {
   const Input input = cluster.input();
   auto planned = checked_plan(cluster, input);
-  if (!planned) return tl::unexpected(planned.error());
+  if (!planned) return std::unexpected(planned.error());
 
   const Outcome& outcome = planned->outcome;
   engine::EditFacts facts = edit_facts(cluster, input, *planned);
@@ -154,7 +154,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*
   response.plan = std::move(planned->plan);
   response.edit = std::move(facts);
   if (const auto added = add_files(cluster, input, outcome, response); !added)
-    return tl::unexpected(added.error());
+    return std::unexpected(added.error());
   return response;
 }
 
@@ -178,7 +178,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Undo& undo) {
   forward.request.wants_state = true;
   forward.request.is_trial = false;
   const engine::Answer end = plan_of_query(forward);
-  if (!end) return tl::unexpected(end.error());
+  if (!end) return std::unexpected(end.error());
 
   // The API server has accepted the earlier objects, and they are all that there was.
   engine::Query back = forward.after(*end).with_edit({.desired = cluster.inputs.current});

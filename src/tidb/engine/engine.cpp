@@ -74,7 +74,7 @@ void edit_added_objects(const engine::InputSet& inputs, const Options& options,
 engine::Answer simulate_question(const engine::InputSet& inputs, const engine::Request& request,
                                  const Options& options) {
   auto cluster = load_cluster(inputs, request, options);
-  if (!cluster) return tl::unexpected(cluster.error());
+  if (!cluster) return std::unexpected(cluster.error());
   if (const auto assumption =
           engine::old_input_assumption(inputs, request, cluster->loaded.collected))
     cluster->assumptions.push_back(*assumption);
@@ -91,7 +91,7 @@ engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
   // A new cluster is planned from its manifest alone.
   if (const auto enough = check_answerable(inputs, request, "E020", "TidbCluster or Cluster");
       !enough && inputs.desired.empty())
-    return tl::unexpected(enough.error());
+    return std::unexpected(enough.error());
   if (inputs.current.empty() && inputs.desired.empty() && !inputs.is_database_only())
     return engine::rejection(
         {"E020",
@@ -106,7 +106,7 @@ engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
     options.operator_version.erase(0, options.operator_version.find(':') + 1);
   if (inputs.is_database_only()) {
     auto pd = load_pd_output(inputs, selection, options);
-    if (!pd) return tl::unexpected(pd.error());
+    if (!pd) return std::unexpected(pd.error());
     if (options.pd_url.empty()) options.pd_url = pd->url;
     return LoadedCluster{inputs,
                          request,
@@ -118,7 +118,7 @@ engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
 
   if (request.may_have_begun) edit_added_objects(inputs, options, selection);
   auto loaded = load_inputs(inputs, selection, options);
-  if (!loaded) return tl::unexpected(loaded.error());
+  if (!loaded) return std::unexpected(loaded.error());
 
   const auto is_own_pod = [&](const doc::Tree& object) {
     const std::string& name_space = loaded->desired.ns;

@@ -398,7 +398,7 @@ engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal) {
   if (saved == nullptr) append_all(cluster.selection.sets, found->edit.set);
   auto edited =
       with_new_nodes(load_inputs(cluster.inputs, cluster.selection, cluster.options), found->added);
-  if (!edited) return tl::unexpected(edited.error());
+  if (!edited) return std::unexpected(edited.error());
   cluster.loaded = std::move(*edited);
   engine::Answer response = respond(cluster, engine::Edit());
   if (response) found->add_to(response->plan.value());

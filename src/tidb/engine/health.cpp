@@ -370,7 +370,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& asked
   const auto planned = has_operator
                            ? checked_plan(cluster, input)
                            : Planned{.outcome = {}, .plan = plan_head(input, Value::map())};
-  if (!planned) return tl::unexpected(planned.error());
+  if (!planned) return std::unexpected(planned.error());
   const Outcome& outcome = planned->outcome;
   const plan::Plan& rest = planned->plan;
 

@@ -144,11 +144,11 @@ void write_kube_files(const Transition& change, operators::NextState& state) {
 }  // namespace
 }  // namespace advancing
 
-tl::expected<operators::NextState, std::vector<Diagnostic>> state_after(
+std::expected<operators::NextState, std::vector<Diagnostic>> state_after(
     const Transition& change, const SpecOptions& selection, const operators::StateRecord& record) {
   Diagnostics errors;
   StateManifests manifests = state_manifests(change, selection, errors);
-  if (!errors.empty()) return tl::unexpected(errors.sorted());
+  if (!errors.empty()) return std::unexpected(errors.sorted());
 
   for (doc::Tree& resource : manifests.running) {
     operators::keep_identity(or_null(counterpart(change.current, resource)), resource);
@@ -167,7 +167,7 @@ tl::expected<operators::NextState, std::vector<Diagnostic>> state_after(
   return state;
 }
 
-tl::expected<operators::NextState, std::vector<Diagnostic>> next_state(
+std::expected<operators::NextState, std::vector<Diagnostic>> next_state(
     const Loaded& loaded, const Input& input, const Outcome& outcome,
     std::optional<std::int64_t> stop_after) {
   assert(loaded.source != nullptr);

@@ -17,7 +17,7 @@ namespace ballast::tidb {
 /// `input` comes from `loaded`, and includes the nodes that a goal adds. The assumptions of
 /// `outcome` must include those of the loader and of a saved directory. `stop_after` is a number of
 /// steps, and may exceed that of the plan.
-tl::expected<operators::NextState, std::vector<Diagnostic>> next_state(
+std::expected<operators::NextState, std::vector<Diagnostic>> next_state(
     const Loaded& loaded, const Input& input, const Outcome& outcome,
     std::optional<std::int64_t> stop_after);
 

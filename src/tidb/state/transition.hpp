@@ -23,7 +23,7 @@ struct Transition {
   const operators::StateSource& source;
 };
 
-tl::expected<operators::NextState, std::vector<Diagnostic>> state_after(
+std::expected<operators::NextState, std::vector<Diagnostic>> state_after(
     const Transition& change, const SpecOptions& selection, const operators::StateRecord& record);
 
 /// The custom resources without a status.

@@ -30,7 +30,7 @@ std::string instance_line(const std::string& name, const std::string& disk,
          "\n";
 }
 
-using Evaluated = tl::expected<MoveEffect, Refusal>;
+using Evaluated = std::expected<MoveEffect, Refusal>;
 
 Evaluated try_move(const Snapshot& snapshot, const std::string& name, MoveKind kind,
                    const std::string& target, bool force = false) {
