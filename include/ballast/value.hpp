@@ -46,8 +46,8 @@ class Value {
       : data_(nullptr) {}  // NOLINT(google-explicit-constructor): values are written as literals
   Value(bool b) : data_(b) {}  // NOLINT(google-explicit-constructor)
   template <std::integral T>
-  requires(!std::same_as<T, bool>) Value(T i)
-      : data_(static_cast<std::int64_t>(i)) {}          // NOLINT(google-explicit-constructor)
+    requires(!std::same_as<T, bool>)
+  Value(T i) : data_(static_cast<std::int64_t>(i)) {}   // NOLINT(google-explicit-constructor)
   Value(double d) : data_(d) {}                         // NOLINT(google-explicit-constructor)
   Value(const char* s) : data_(std::string(s)) {}       // NOLINT(google-explicit-constructor)
   Value(std::string_view s) : data_(std::string(s)) {}  // NOLINT(google-explicit-constructor)

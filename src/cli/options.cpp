@@ -313,9 +313,8 @@ Result<GivenOptions> scan_options(const Usage& usage, const std::vector<Option>&
   if (Status valid = check_syntax(usage, scan); !valid) return fail(valid.error());
 
   append_all(arguments, scan.arguments);
-  return mapped(scan.found, [](const Found& found) {
-    return GivenOption{found.option->name, found.value};
-  });
+  return mapped(scan.found,
+                [](const Found& found) { return GivenOption{found.option->name, found.value}; });
 }
 
 Result<ParsedLine> apply_options(const Usage& usage, const std::vector<Option>& options,

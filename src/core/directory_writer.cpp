@@ -47,7 +47,7 @@ class WriterLock {
   }
 
   [[nodiscard]] bool is_removed() const {
-    struct stat status {};
+    struct stat status{};
     return ::fstat(descriptor_, &status) == 0 && status.st_nlink == 0;
   }
 

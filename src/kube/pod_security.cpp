@@ -181,9 +181,7 @@ constexpr auto kControls = std::to_array<Control>({
     {Baseline, Scope::Containers, "procMount: Unmasked",
      [](const Subject& at) { return text_at(at.context(), {"procMount"}) == "Unmasked"; }},
     {Baseline, Scope::Both, "hostProcess",
-     [](const Subject& at) {
-       return is_true(at.context().at({"windowsOptions", "hostProcess"}));
-     }},
+     [](const Subject& at) { return is_true(at.context().at({"windowsOptions", "hostProcess"})); }},
 
     {Restricted, Scope::Pod, "the type of a volume", has_other_volume_type},
     {Restricted, Scope::Both, "runAsUser: 0",

@@ -94,7 +94,7 @@ constexpr std::string_view kChecksums = "sha256";
 
 /// Describes the link itself if `path` is a symbolic link.
 std::optional<struct stat> entry_status(const Path& path) {
-  struct stat status {};
+  struct stat status{};
   if (::lstat(path.c_str(), &status) != 0) return std::nullopt;
   return status;
 }

@@ -72,9 +72,8 @@ CLI::Option* on_each_use(CLI::App& app, const std::string& name, const std::stri
                          const std::function<void(const cli::GivenOption&)>& take) {
   const std::string key = name.substr(name.rfind("--") + 2);
   if (value_name.empty())
-    return app
-        .add_flag_callback(
-            name, [take, key] { take({key}); }, help)
+    return app.add_flag_callback(
+                  name, [take, key] { take({key}); }, help)
         ->trigger_on_parse(key == "then");
   const auto take_value = [take, key](const std::string& value) { take({key, value}); };
   return app.add_option_function<std::string>(name, take_value, help)

@@ -29,7 +29,7 @@ using operators::SavedInput;
 
 struct CapturedRole {
   operators::FileList role;
-  operators::Sources InputSet::*sources;
+  operators::Sources InputSet::* sources;
   const char* description;
 };
 

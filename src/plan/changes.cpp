@@ -116,9 +116,8 @@ Change field_change(std::string path, Value from, Value to) {
 
 std::vector<Difference> differences_of(const Plan& plan) {
   if (plan.differences) return *plan.differences;
-  return mapped(changes_of_steps(plan), [](const Change& change) {
-    return Difference{change, coverage_by_path(change)};
-  });
+  return mapped(changes_of_steps(plan),
+                [](const Change& change) { return Difference{change, coverage_by_path(change)}; });
 }
 
 std::vector<Change> changed_fields(const Plan& plan) {
@@ -245,8 +244,7 @@ std::string incomplete_notice(const Plan& plan) {
   for (std::size_t i = 1; i < names.size(); ++i)
     list += (i + 1 == names.size() ? " and " : ", ") + names[i];
   // A key may contain any character, and the notice must stay on one line.
-  std::ranges::replace_if(
-      list, [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');
+  std::ranges::replace_if(list, [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');
   return "Incomplete plan: cannot predict the steps for the change to " + list + ".";
 }
 

@@ -292,7 +292,7 @@ std::string lines_text(std::string_view title, const std::vector<std::string>& l
 }
 
 struct ConditionList {
-  std::vector<CodedText> plan::Diff::*list;
+  std::vector<CodedText> plan::Diff::* list;
   std::string_view key;
   std::string_view title;
   Severity severity;
@@ -425,10 +425,10 @@ std::string diff_to_json(const plan::Diff& diff, const plan::Plan& first,
                      return ValueMap{{"code", condition.code}, {"text", condition.text}};
                    }));
     }
-    document.set(
-        "margins", value_list(diff.margins, [](const plan::Drift& drift) {
-          return ValueMap{{"name", drift.name}, {"before", drift.planned}, {"after", drift.found}};
-        }));
+    document.set("margins", value_list(diff.margins, [](const plan::Drift& drift) {
+                   return ValueMap{
+                       {"name", drift.name}, {"before", drift.planned}, {"after", drift.found}};
+                 }));
     return value_to_json(document);
   }
   const auto in = [](const plan::Plan& plan) {

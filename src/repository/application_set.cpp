@@ -257,8 +257,7 @@ std::string approximate_name(std::string name, const Parameters& parameters) {
     name.erase(0, end);
   }
   result = lower_case(result + name).substr(0, kLongestRelease);
-  std::ranges::replace_if(
-      result, [](unsigned char c) { return std::isalnum(c) == 0; }, '-');
+  std::ranges::replace_if(result, [](unsigned char c) { return std::isalnum(c) == 0; }, '-');
   return first_of(std::string(trimmed(result, "-")), "release-name");
 }
 

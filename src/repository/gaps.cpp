@@ -254,8 +254,7 @@ void account_for_embedded_objects(Reading& reading) {
 
 void add_gap(Reading& reading, Gap gap) {
   // --accept splits its value at these.
-  std::ranges::replace_if(
-      gap.name, [](char c) { return c == ',' || c == ' '; }, '_');
+  std::ranges::replace_if(gap.name, [](char c) { return c == ',' || c == ' '; }, '_');
   const auto is_same = [&](const Gap& one) {
     return one.name == gap.name && one.name_space == gap.name_space && one.weight == gap.weight;
   };

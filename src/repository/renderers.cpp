@@ -51,7 +51,7 @@ bool is_interrupted() {
   sigset_t pending;
   ::sigpending(&pending);
   return std::ranges::any_of(std::array{SIGINT, SIGTERM, SIGHUP}, [&](int number) {
-    struct sigaction action {};
+    struct sigaction action{};
     ::sigaction(number, nullptr, &action);
     return sigismember(&pending, number) == 1 && action.sa_handler != SIG_IGN;
   });

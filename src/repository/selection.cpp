@@ -191,7 +191,7 @@ std::set<std::string> Selection::closure(const std::string& file) const {
   return found;
 }
 
-bool Selection::leads_to(const std::string& file, bool Mentions::*mention) const {
+bool Selection::leads_to(const std::string& file, bool Mentions::* mention) const {
   const auto has_mention = [&](const std::string& path) {
     return has(path) && std::ranges::any_of(
                             std::array{both_.base.find(path), both_.head.find(path)},

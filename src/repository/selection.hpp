@@ -55,7 +55,7 @@ class Selection {
   /// The file, and all that it includes at any depth in either revision.
   [[nodiscard]] std::set<std::string> closure(const std::string& file) const;
   /// Whether a file of closure() has this mention in either revision.
-  [[nodiscard]] bool leads_to(const std::string& file, bool Mentions::*mention) const;
+  [[nodiscard]] bool leads_to(const std::string& file, bool Mentions::* mention) const;
   /// The files of closure() that define a database in this revision, or name the chart of one.
   Words database_files(Checkout& checkout, const std::string& file) const;
 

@@ -222,7 +222,7 @@ ProcessSettings settings_of(const Entry& own, const Entry& general, const Cluste
   // Problems were recorded once where the text stands; here they would repeat for each class.
   operators::Diagnostics dropped;
   const ReadContext quiet{&dropped, nullptr, nullptr, context.codes};
-  const auto chosen = [&](const Tree* Entry::*part) { return (own.*part ? own : general).*part; };
+  const auto chosen = [&](const Tree* Entry::* part) { return (own.*part ? own : general).*part; };
   return {.pod = read_template(chosen(&Entry::pod), own.path, cluster, quiet),
           .volume = read_volume(chosen(&Entry::volume), own.path, quiet),
           .custom_parameters = mapped(items_of(chosen(&Entry::parameters)), trimmed_parameter),

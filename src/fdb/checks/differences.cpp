@@ -189,7 +189,7 @@ bool keeps_localities(const Cluster& snapshot, const ClusterSpec& desired) {
     const Localities before =
         localities_of(snapshot.spec, {snapshot, snapshot.spec, group, &injected});
     const Localities after = localities_of(desired, {snapshot, desired, next, &injected});
-    const auto stays = [&](StartValue Localities::*locality) {
+    const auto stays = [&](StartValue Localities::* locality) {
       const StartValue& a = before.*locality;
       const StartValue& b = after.*locality;
       return a.is_known() && b.is_known() ? a.text == b.text

@@ -52,7 +52,7 @@ Density density_of(const Cluster& snapshot, const ClusterSpec& desired, ProcessC
 }
 
 /// What the main container requests.
-std::int64_t request_of(const ProcessSettings& settings, std::int64_t Container::*request) {
+std::int64_t request_of(const ProcessSettings& settings, std::int64_t Container::* request) {
   return sum_of(settings.pod.containers, [&](const Container& container) {
     return container.name == "foundationdb" ? container.*request : 0;
   });
@@ -71,7 +71,7 @@ std::string density_text(const Cluster& snapshot, const ClusterSpec& desired, Pr
               : fmt::format(", total disk {} -> {}", size_text(disk_before), size_text(disk_after));
 
   // The edit states the requests of a pod, which its processes share.
-  const auto share_of = [&](std::int64_t Container::*request) {
+  const auto share_of = [&](std::int64_t Container::* request) {
     const auto before = static_cast<double>(request_of(old, request));
     const auto after = static_cast<double>(request_of(wanted, request));
     return (before > 0 && after > 0 ? after / before : 1) * density.before /

@@ -430,10 +430,10 @@ Value required_value(const RequiredAddresses& required) {
 
 Value region_value(const Region& region) {
   Value value;
-  value.set(
-      "datacenters", value_list(region.data_centers, [](const DataCenter& dc) {
-        return ValueMap{{"id", dc.id}, {"priority", dc.priority}, {"satellite", dc.is_satellite}};
-      }));
+  value.set("datacenters", value_list(region.data_centers, [](const DataCenter& dc) {
+              return ValueMap{
+                  {"id", dc.id}, {"priority", dc.priority}, {"satellite", dc.is_satellite}};
+            }));
   if (region.satellite_logs != 0) value.set("satellite_logs", region.satellite_logs);
   if (!region.satellite_redundancy_mode.empty())
     value.set("satellite_redundancy_mode", region.satellite_redundancy_mode);

@@ -166,13 +166,13 @@ struct Memory {
   [[nodiscard]] std::int64_t per_server() const {
     return (limit == 0 || allowed == 0 ? limit + allowed : std::min(limit, allowed)) / servers;
   }
-  [[nodiscard]] double share(std::int64_t Memory::*bytes) const {
+  [[nodiscard]] double share(std::int64_t Memory::* bytes) const {
     return limit == 0 ? 0 : static_cast<double>(this->*bytes) / static_cast<double>(limit);
   }
 };
 
 /// Whether these bytes take more of the container's limit than before.
-bool has_grown(const WarningList& list, ProcessClass c, std::int64_t Memory::*bytes) {
+bool has_grown(const WarningList& list, ProcessClass c, std::int64_t Memory::* bytes) {
   return list.snapshot.groups.empty() ||
          Memory(list.desired, c).share(bytes) > Memory(list.snapshot.spec, c).share(bytes);
 }

@@ -11,7 +11,7 @@ namespace ballast::fdb {
 namespace {
 
 std::optional<std::int64_t> sum_over(const std::vector<Process>& processes,
-                                     std::optional<std::int64_t> Process::*field) {
+                                     std::optional<std::int64_t> Process::* field) {
   std::optional<std::int64_t> sum;
   for (const Process& process : processes) add_known(sum, process.*field);
   return sum;

@@ -389,8 +389,8 @@ class LocalityNames {
   }
 
  private:
-  [[nodiscard]] std::string other(const Localities& now, StartValue Localities::*locality,
-                                  std::string Process::*reported,
+  [[nodiscard]] std::string other(const Localities& now, StartValue Localities::* locality,
+                                  std::string Process::* reported,
                                   const std::string& placeholder) const {
     const StartValue& value = now.*locality;
     if (value.is_known() && !value.text.empty()) return value.text;

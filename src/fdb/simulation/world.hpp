@@ -199,7 +199,7 @@ struct World : operators::Journal<operators::Log<TraceStep>> {
   void begin_pass();
   /// Sets a field of the status on which start commands and configuration files depend.
   template <class T>
-  void set_status(T ClusterStatus::*field, std::type_identity_t<T> value) {
+  void set_status(T ClusterStatus::* field, std::type_identity_t<T> value) {
     status.*field = std::move(value);
     clear_signature_cache();
   }

@@ -24,9 +24,8 @@ using kube::put;
 using kube::text;
 
 Tree messages_node(const std::set<std::string>& names) {
-  return doc::to_list(names, [](const std::string& name) {
-    return Tree::map({{"name", text(name)}});
-  });
+  return doc::to_list(names,
+                      [](const std::string& name) { return Tree::map({{"name", text(name)}}); });
 }
 
 class DatabaseStatus {

@@ -190,7 +190,7 @@ PlacementRank Placer::resource_rank(NodeId id, std::optional<std::int64_t> peer_
     }
   }
 
-  const auto share = [&](double Load::*part) {
+  const auto share = [&](double Load::* part) {
     const double own = instance_.load.*part;
     return mean_load_.*part > 0 ? (state.forth_load.*part + own) / (mean_load_.*part + own) : 0;
   };

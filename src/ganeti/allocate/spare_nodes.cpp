@@ -91,9 +91,7 @@ class LeavingSearch {
         [&](const Cluster& cluster, const State& state) {
           return (last = balance(cluster, state, part, options_)).state;
         },
-        [&](State end) {
-          best = {last.steps, std::move(end)};
-        });
+        [&](State end) { best = {last.steps, std::move(end)}; });
     append_non_redundant_moves(cluster_, part, options_, best);
     return best;
   }

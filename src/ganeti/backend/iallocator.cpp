@@ -299,7 +299,7 @@ class RequestReader {
 
   template <class Id, class Named>
   std::vector<Id> listed(std::string_view key, const std::vector<Named>& all,
-                         std::string Named::*other_name) {
+                         std::string Named::* other_name) {
     TwoNames names;
     for (std::size_t i = 0; i < all.size(); ++i)
       names.add(all[i].name, all[i].*other_name, static_cast<std::int32_t>(i));

@@ -237,7 +237,8 @@ constexpr bool is_summed(MetricId id) {
 
 /// Ordered by demand, so that metrics which are usually equal are neighbours.
 inline constexpr auto kSummedMetrics = [] {
-  std::array<MetricId, std::size_t{std::ranges::count_if(kMetricIds, is_summed)}> metrics{};
+  std::array<MetricId, static_cast<std::size_t>(std::ranges::count_if(kMetricIds, is_summed))>
+      metrics{};
   std::ranges::copy_if(kMetricIds, metrics.begin(), is_summed);
   std::sort(metrics.begin(), metrics.end(), [](MetricId a, MetricId b) {
     return kMetrics[a].demand != kMetrics[b].demand ? kMetrics[a].demand < kMetrics[b].demand

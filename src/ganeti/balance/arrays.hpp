@@ -211,7 +211,7 @@ struct DemandRow {
   double sign = 1;
 };
 
-template <double Load::*Member>
+template <double Load::* Member>
 constexpr DemandRow load_row(Demand demand) {
   return {demand, [](const Instance& one, bool) { return one.load.*Member; },
           [](const Node&, const NodeState& on) { return on.load.*Member; },

@@ -306,7 +306,7 @@ bool repeats_a_tag(const Instance& instance) {
 std::vector<EvacueeGroup> group_evacuees(const Cluster& cluster, const State& state,
                                          const Part& part, const BalanceOptions& options,
                                          std::size_t most) {
-  const auto any_node_has = [&](std::vector<TagId> Node::*tags) {
+  const auto any_node_has = [&](std::vector<TagId> Node::* tags) {
     return std::ranges::any_of(part.nodes, [&](NodeId id) { return !(cluster[id].*tags).empty(); });
   };
   if (cluster.has_storage || !cluster.rules.empty() || any_node_has(&Node::migration_tags))

@@ -106,8 +106,8 @@ enum class Role : std::uint8_t { Primary, Secondary, Both };
 struct ResourceRow {
   Role role;  ///< of the nodes that must meet the demand
   double (*demand)(const Instance&);
-  double (*total)(const Node&);        ///< an excess is weighed as a share of this
-  double Node::*overcommit = nullptr;  ///< how often the policy hands out the total
+  double (*total)(const Node&);         ///< an excess is weighed as a share of this
+  double Node::* overcommit = nullptr;  ///< how often the policy hands out the total
 };
 
 inline double total_memory(const Node& node) { return node.total_mem; }
@@ -212,8 +212,9 @@ using PerResource = std::array<double, ResourceCount>;
 /// The loop is unrolled at compile time, so that the functions of the rows can be inlined.
 template <class Visit>
 [[gnu::always_inline, gnu::flatten]] inline void for_each_limit(const Visit& visit) {
-  [&]<std::size_t... Row>(std::index_sequence<Row...>) { (visit(kLimits[Row]), ...); }
-  (std::make_index_sequence<kLimits.size()>());
+  [&]<std::size_t... Row>(std::index_sequence<Row...>) {
+    (visit(kLimits[Row]), ...);
+  }(std::make_index_sequence<kLimits.size()>());
 }
 
 /// The first row with this rule, or null.
@@ -231,8 +232,7 @@ constexpr bool counts_on(std::size_t resource, Role role) {
 [[gnu::flatten]] inline PerResource demands_of(const Instance& instance) {
   return [&]<std::size_t... Row>(std::index_sequence<Row...>) {
     return PerResource{kResources[Row].demand(instance)...};
-  }
-  (std::make_index_sequence<ResourceCount>());
+  }(std::make_index_sequence<ResourceCount>());
 }
 
 /// The least headroom of each resource, by the strength of the limits.

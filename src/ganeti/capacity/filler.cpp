@@ -500,7 +500,7 @@ Attempt CapacityFiller::ask(const InstanceSize& size) {
 }
 
 std::optional<InstanceSize> shrunk(const InstanceSize& size, FailReason reason) {
-  const auto by = [&](std::int64_t InstanceSize::*figure, std::int64_t step,
+  const auto by = [&](std::int64_t InstanceSize::* figure, std::int64_t step,
                       std::int64_t least) -> std::optional<InstanceSize> {
     InstanceSize smaller = size;
     smaller.*figure -= step;

@@ -204,8 +204,8 @@ Fullest fullest_of(const Cluster& cluster, const State& state, const Part& part,
 
 struct LimitedResource {
   std::string_view name;
-  std::optional<double> Thresholds::*limit;
-  std::optional<double> NodeShares::*share;
+  std::optional<double> Thresholds::* limit;
+  std::optional<double> NodeShares::* share;
 };
 
 constexpr auto kLimitedResources = std::to_array<LimitedResource>({

@@ -29,9 +29,8 @@ std::vector<OtherMove> other_moves(const Cluster& cluster, const State& state, c
   std::vector<OtherMove> moves;
   for (const InstanceId id : others) {
     if (id == wish.instance || !is_considered(cluster, state, options, id)) continue;
-    for_each_move(move_kinds(cluster, state, options, id), state[id], targets, [&](Move move) {
-      moves.push_back({id, move, copied_mib(cluster, id, move)});
-    });
+    for_each_move(move_kinds(cluster, state, options, id), state[id], targets,
+                  [&](Move move) { moves.push_back({id, move, copied_mib(cluster, id, move)}); });
   }
   std::stable_sort(moves.begin(), moves.end(), [](const OtherMove& a, const OtherMove& b) {
     return a.copied_mib < b.copied_mib;

@@ -19,7 +19,7 @@
 namespace ballast::ganeti {
 namespace {
 
-std::string place_by(std::string Node::*word, const Cluster& cluster, const Placement& at) {
+std::string place_by(std::string Node::* word, const Cluster& cluster, const Placement& at) {
   const std::string& primary = cluster[at.primary].*word;
   return at.secondary.is_none() ? primary : primary + ":" + cluster[at.secondary].*word;
 }

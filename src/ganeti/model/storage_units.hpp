@@ -86,8 +86,8 @@ struct UnitRule {
   Rule rule;
   Rule forthcoming;  ///< the same with forthcoming instances counted; often told alike
   Asked asked;
-  std::int64_t Capacity::*kept;  ///< MiB that must stay free; null: nothing
-  std::string_view wish;         ///< whose wish that is
+  std::int64_t Capacity::* kept;  ///< MiB that must stay free; null: nothing
+  std::string_view wish;          ///< whose wish that is
 };
 
 /// In the order in which they refuse.
@@ -137,9 +137,9 @@ inline std::int64_t most_to_take(const Capacity& capacity, bool force) {
 
 /// Which of a capacity's two figures an operation works on.
 struct FreeFigure {
-  std::int64_t Capacity::*free;
-  std::int64_t Capacity::*excess;
-  Rule UnitRule::*rule;  ///< which name a rule refuses under
+  std::int64_t Capacity::* free;
+  std::int64_t Capacity::* excess;
+  Rule UnitRule::* rule;  ///< which name a rule refuses under
 };
 extern const FreeFigure kRealFigure;
 extern const FreeFigure kShadowFigure;

@@ -409,7 +409,7 @@ class LimitedDual {
   }
 
   /// What the proof needs: they add up to 0, and their squares to at most weight^2 / n.
-  void climb_count(Multiplier Host::*of, Amount count, double rate) {
+  void climb_count(Multiplier Host::* of, Amount count, double rate) {
     const auto n = static_cast<double>(online_);
     double mean = 0;
     for (Host& host : online()) {

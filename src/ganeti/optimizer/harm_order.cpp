@@ -34,9 +34,8 @@ std::int64_t residents_of(const NodeState& state) {
 /// for N+1 is missing, or a drain is not done.
 constexpr std::array<HarmMeasure, 4> kHarmMeasures{
     [](const Cluster& cluster, NodeId node, const NodeState& state) -> std::int64_t {
-      return std::ranges::count_if(state.primaries, [&](InstanceId id) {
-        return is_down(cluster, id, {node, {}, 0});
-      });
+      return std::ranges::count_if(
+          state.primaries, [&](InstanceId id) { return is_down(cluster, id, {node, {}, 0}); });
     },
     [](const Cluster& cluster, NodeId node, const NodeState& state) {
       return is_down(cluster[node]) ? residents_of(state) : 0;

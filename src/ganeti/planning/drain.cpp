@@ -135,7 +135,7 @@ class DrainPacker {
   DrainPacker(const DrainTask& task, const DrainJudge& judge)
       : task_(task), cluster_(task.cluster), judge_(judge), trial_(task.start) {
     const auto& all = judge.evacuees();
-    const auto share = [&](std::int64_t Instance::*amount) {
+    const auto share = [&](std::int64_t Instance::* amount) {
       const double total =
           sum_of(all, [&](InstanceId id) { return as_double(cluster_[id].*amount); });
       for (const InstanceId id : all)

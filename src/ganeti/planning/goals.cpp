@@ -531,9 +531,7 @@ Violations broken_rules(const Cluster& cluster, const State& state, const Part& 
       breaches_of(cluster, state, part),
       [&](const Breach& one) { return one.rule < 0 || !cluster.rules[one.rule].price; },
       // No step may break a rule further, so none of these is the fault of a plan.
-      [&](const Breach& one) {
-        return Violation{one.node, breach_text(cluster, state, one), 0};
-      });
+      [&](const Breach& one) { return Violation{one.node, breach_text(cluster, state, one), 0}; });
 }
 
 Violations failed_takeovers(const Cluster& cluster, const State& state, const Part& part) {

@@ -104,9 +104,8 @@ std::vector<plan::Task> scheduled_tasks(const Cluster& cluster,
   }
   double now = 0;
   for (const auto& set : job_sets(cluster, steps)) {
-    auto jobs = mapped(set, [&](std::size_t i) {
-      return plan::Task{tasks[i].seconds, tasks[i].is_copy};
-    });
+    auto jobs =
+        mapped(set, [&](std::size_t i) { return plan::Task{tasks[i].seconds, tasks[i].is_copy}; });
     const double seconds = plan::schedule(jobs, window.parallel);
     for (std::size_t k = 0; k < set.size(); ++k) tasks[set[k]].start = now + jobs[k].start;
     now += seconds;

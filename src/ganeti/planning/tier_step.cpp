@@ -55,7 +55,7 @@ void add_changes(const Cluster& cluster, const Instance& before, const Instance&
                             std::string(text_of(after.disk_template))});
   }
   if (!cluster.has_storage) return;
-  const auto add = [&](std::string path, StorageKeyId Disk::*unit) {
+  const auto add = [&](std::string path, StorageKeyId Disk::* unit) {
     Value from = units_value(cluster, mapped(before.disks, unit));
     Value to = units_value(cluster, mapped(after.disks, unit));
     // A step without "metadata_storage" means that the metadata is with the data.
@@ -148,7 +148,7 @@ std::optional<DiskTemplate> template_on(const Cluster& cluster, StorageKeyId uni
 }
 
 std::optional<Tier> tier_told(const Cluster& cluster, const plan::Step& step,
-                              Value plan::Change::*side) {
+                              Value plan::Change::* side) {
   const auto told = [&](std::string_view path) -> const Value* {
     const auto change = std::ranges::find(step.changes, path, &plan::Change::path);
     return change == step.changes.end() ? nullptr : &((*change).*side);

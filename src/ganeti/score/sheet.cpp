@@ -18,7 +18,8 @@ constexpr bool is_whole_count(MetricId id) {
 }
 
 constexpr auto kCountMetrics = [] {
-  std::array<MetricId, std::size_t{std::ranges::count_if(kMetricIds, is_whole_count)}> metrics{};
+  std::array<MetricId, static_cast<std::size_t>(std::ranges::count_if(kMetricIds, is_whole_count))>
+      metrics{};
   std::ranges::copy_if(kMetricIds, metrics.begin(), is_whole_count);
   return metrics;
 }();

@@ -267,7 +267,8 @@ Results deviations_with(std::span<const Stretch> column);
 /// Position -> metric in the first panel; the rest of it stays 0. The sum metric of reserved memory
 /// is the sum of its column.
 inline constexpr auto kPanelMetrics = [] {
-  std::array<MetricId, std::size_t{std::ranges::count_if(kMetricIds, is_deviation)}> metrics{};
+  std::array<MetricId, static_cast<std::size_t>(std::ranges::count_if(kMetricIds, is_deviation))>
+      metrics{};
   std::ranges::copy_if(kMetricIds, metrics.begin(), is_deviation);
   return metrics;
 }();

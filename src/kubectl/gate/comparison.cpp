@@ -323,9 +323,8 @@ std::vector<Omitted> find_omitted(const Options& options, const std::vector<Mani
   }
   // If nothing in the input exists yet, it could be any release, with its cluster renamed.
   if (releases.empty()) return omitted;
-  std::erase_if(omitted, [&](const Omitted& one) {
-    return !releases.contains({one.tool, one.release});
-  });
+  std::erase_if(omitted,
+                [&](const Omitted& one) { return !releases.contains({one.tool, one.release}); });
   for (Omitted& one : omitted) one.is_in_release = !one.release.empty();
   const auto* pruning = find_where(releases, prunes);
   if (pruning == nullptr) return omitted;

@@ -91,7 +91,7 @@ struct SubcommandRoles {
 /// instead.
 cli::Option for_stage(const cli::Option& binding, Settings& settings,
                       std::vector<std::string>& first,
-                      std::vector<std::string> StageOptions::*later);
+                      std::vector<std::string> StageOptions::* later);
 
 cli::OptionTable input_rows(Settings& settings, const InputHelp& help,
                             const SubcommandRoles& roles);

@@ -17,7 +17,7 @@ namespace {
 
 struct ProgressPart {
   std::string_view name;
-  std::vector<std::string> Progress::*texts;
+  std::vector<std::string> Progress::* texts;
 };
 
 constexpr auto kProgressParts = std::to_array<ProgressPart>({{"change", &Progress::change},

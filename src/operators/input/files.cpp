@@ -249,9 +249,9 @@ bool has_index(const std::string& directory) {
 
 /// One kind of input, as an option, a directory and an InputSet have it.
 struct InputRole {
-  std::vector<std::string> InputFiles::*given;
+  std::vector<std::string> InputFiles::* given;
   FileList found;
-  Sources InputSet::*read;
+  Sources InputSet::* read;
   bool is_additive = false;  ///< the option adds to a capture instead of replacing its files
 };
 
@@ -323,7 +323,7 @@ std::optional<std::int64_t> time_of_exports(const InputFiles& files) {
   std::optional<std::int64_t> newest;
   for (const auto* paths : {&files.current, &files.kube}) {
     for (const std::string& path : *paths) {
-      struct stat info {};
+      struct stat info{};
       if (::stat(path.c_str(), &info) != 0 || !S_ISREG(info.st_mode)) return std::nullopt;
       if (info.st_mtime > newest) newest = info.st_mtime;
     }

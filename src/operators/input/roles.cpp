@@ -115,9 +115,8 @@ bool ends_with_any(std::string_view name, std::string_view endings) {
 bool may_concern_cluster(const doc::Tree& object) {
   const std::string kind = text_at(object, {"kind"});
   const auto has_key = [&](std::string_view keys) {
-    return std::ranges::any_of(split(keys, ' '), [&](auto key) {
-      return object.at({"data", key}) != nullptr;
-    });
+    return std::ranges::any_of(split(keys, ' '),
+                               [&](auto key) { return object.at({"data", key}) != nullptr; });
   };
   const auto is_of_operator = [&](const auto& label) {
     return kind == "Namespace" || label.second.text() == "tidb-operator" ||

@@ -13,7 +13,8 @@ namespace ballast::operators {
 
 NameSet common_nodes(const NameSet& a, const NameSet& b) {
   const auto both = a.size() < b.size()
-                        ? filtered(a, [&](const auto& one) { return b.contains(one); })
+                        ? filtered(
+                              a, [&](const auto& one) { return b.contains(one); })
                         : filtered(b, [&](const auto& one) { return a.contains(one); });
   return {both.begin(), both.end()};
 }

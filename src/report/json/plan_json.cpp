@@ -146,8 +146,10 @@ class Writer {
     return Value(writer.take()).set("steps", writer.written(stage.steps));
   }
   template <class T>
-  requires std::is_enum_v<T>
-  static Value written(T word) { return {json_word(word)}; }
+    requires std::is_enum_v<T>
+  static Value written(T word) {
+    return {json_word(word)};
+  }
   template <class T>
   Value written(const std::optional<T>& field) {
     return field ? written(*field) : Value();
@@ -160,7 +162,8 @@ class Writer {
     return {std::move(list)};
   }
   template <class T>
-  requires std::is_class_v<T> Value written(const T& fields) {
+    requires std::is_class_v<T>
+  Value written(const T& fields) {
     Writer writer;
     writer.system_key = system_key;
     describe(writer, fields);

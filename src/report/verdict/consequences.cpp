@@ -128,8 +128,7 @@ std::string capacity_text(const plan::Totals& totals) {
     if (amount > 0) parts.push_back(text(amount.value_or(0)) + noun);
   };
   const auto bytes = [](std::int64_t amount) { return size_text(amount); };
-  add(
-      extra.pods, [](std::int64_t pods) { return counted(pods, "pod"); }, "");
+  add(extra.pods, [](std::int64_t pods) { return counted(pods, "pod"); }, "");
   add(
       extra.cpu_milli,
       [](std::int64_t milli) { return fmt::format("{:g}", static_cast<double>(milli) / 1000); },

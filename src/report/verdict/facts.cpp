@@ -265,7 +265,7 @@ class Collector {
     });
   }
 
-  void collect(const Value& summary, Value FigureRow::*side) {
+  void collect(const Value& summary, Value FigureRow::* side) {
     const auto* names = summary.get<ValueMap>();
     if (names == nullptr) return;
     for (const auto& [name, figures] : *names) flatten(name, {}, figures, side);
@@ -280,7 +280,7 @@ class Collector {
   };
 
   void flatten(const std::string& name, const Path& path, const Value& value,
-               Value FigureRow::*side) {
+               Value FigureRow::* side) {
     const auto* map = value.get<ValueMap>();
     if (map == nullptr || gauge_of(value)) {
       row(path, name).*side = value;

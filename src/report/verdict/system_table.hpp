@@ -52,7 +52,7 @@ struct Consequences {
 struct ConsequenceRow {
   std::string_view action;  ///< empty: any step that may stop a pod
   std::string_view group;   ///< the start of the subject's group
-  std::vector<std::string> Consequences::*list;
+  std::vector<std::string> Consequences::* list;
   std::string_view clause;  ///< empty if only the way back is affected
   /// The note of `hplan undo` on what the way back does not restore.
   std::string_view undo_code{};

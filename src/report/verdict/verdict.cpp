@@ -516,7 +516,7 @@ std::string effort_of(const plan::Plan& plan, bool finishes) {
 
 std::string sums_of_stages(const plan::Plan& procedure, bool finishes) {
   if (procedure.steps.empty()) return "";
-  const auto is_sum = [&](std::optional<std::int64_t> plan::Totals::*total) {
+  const auto is_sum = [&](std::optional<std::int64_t> plan::Totals::* total) {
     const auto adds = [&](const plan::Plan& stage) { return stage.totals.*total > 0; };
     return std::ranges::count_if(procedure.stages, adds) > 1;
   };
@@ -529,7 +529,7 @@ std::string sums_of_stages(const plan::Plan& procedure, bool finishes) {
 namespace {
 
 void note_fill(const std::string& resource, const std::string& node, const Value* value,
-               NodeFill Fullest::*side, std::vector<Fullest>& all) {
+               NodeFill Fullest::* side, std::vector<Fullest>& all) {
   const auto gauge = value == nullptr ? std::nullopt : gauge_of(*value);
   if (!gauge || gauge->total <= 0) return;
   const double percent = 100 * static_cast<double>(gauge->used) / static_cast<double>(gauge->total);
@@ -540,7 +540,7 @@ void note_fill(const std::string& resource, const std::string& node, const Value
   if (fullest.node.empty() || fill.percent > fullest.percent) fullest = fill;
 }
 
-void note_fills(const Value& nodes, NodeFill Fullest::*side, std::vector<Fullest>& all) {
+void note_fills(const Value& nodes, NodeFill Fullest::* side, std::vector<Fullest>& all) {
   const auto* map = nodes.get<ValueMap>();
   if (map == nullptr) return;
   for (const auto& [name, node] : *map) {

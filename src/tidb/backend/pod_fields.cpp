@@ -137,7 +137,7 @@ class InputBuilder {
   [[nodiscard]] bool is(std::string_view components) const {
     return is_listed(components, row_ != nullptr ? row_->key() : component_);
   }
-  [[nodiscard]] bool has_trait(bool ComponentRow::*trait) const {
+  [[nodiscard]] bool has_trait(bool ComponentRow::* trait) const {
     return row_ != nullptr && row_->*trait;
   }
   Tree& pod() { return inputs_.pod_template; }

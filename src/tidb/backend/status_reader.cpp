@@ -19,7 +19,7 @@ using doc::Tree;
 /// Each TidbCluster of a heterogeneous cluster lists the others' stores and members as peers. This
 /// keeps one entry for each `key`, preferably that of its own TidbCluster, and sorts by `key`.
 template <class Entry, class Key>
-void drop_listed_peers(std::vector<Entry>& entries, Key Entry::*key) {
+void drop_listed_peers(std::vector<Entry>& entries, Key Entry::* key) {
   std::ranges::stable_sort(entries, {}, &Entry::peer);
   std::vector<Entry> kept;
   for (Entry& entry : entries) {

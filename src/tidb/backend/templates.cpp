@@ -100,9 +100,8 @@ class AppliedTemplate {
   void overlay_files(const std::vector<Tree>& config_maps) {
     const Tree& volume = or_null(item_named(pod_.find("volumes"), "config"));
     const Tree* config_map =
-        find_by(config_maps, text_at(volume, {"configMap", "name"}), [](const Tree& one) {
-          return text_at(one, {"metadata", "name"});
-        });
+        find_by(config_maps, text_at(volume, {"configMap", "name"}),
+                [](const Tree& one) { return text_at(one, {"metadata", "name"}); });
     if (config_map != nullptr && row_of(spec_.component).script_in_config_map)
       files(value_at(*config_map, {"data"}));
     // A ConfigMap that is not among the operator's is from the time before the set had a `config`.

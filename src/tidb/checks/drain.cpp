@@ -193,8 +193,7 @@ class DrainPlanner {
                    mapped(pods_, subject_of),
                    "they must serve again",
                    {},
-                   filtered(
-                       pods_, [](const DrainedPod& one) { return one.pod->ready; }, is_back)});
+                   filtered(pods_, [](const DrainedPod& one) { return one.pod->ready; }, is_back)});
     for (const DrainedPod& drained : pods_) {
       if (drained.pod->ready) wave_.add_fact(FactKind::ReadyPod, {drained.pod->name});
     }

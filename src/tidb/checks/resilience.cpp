@@ -110,8 +110,9 @@ class ResilienceReader {
   }
 
   /// For each host or zone, the most voters of one Region that its running stores can have.
-  [[nodiscard]] VotesByPlace voters_by(std::string PodLocation::*level, const ReplicaLayout& layout,
-                                       std::size_t set, const std::vector<bool>& is_down,
+  [[nodiscard]] VotesByPlace voters_by(std::string PodLocation::* level,
+                                       const ReplicaLayout& layout, std::size_t set,
+                                       const std::vector<bool>& is_down,
                                        bool counts_learners = false) const {
     std::map<std::string, std::vector<std::size_t>> members;
     for (std::size_t i = 0; i < is_down.size(); ++i) {

@@ -263,15 +263,13 @@ class SetObjects {
     if (!set_.spec.spread.empty() && pod.node.empty())
       return erase_keys(object.find("spec"), "nodeSelector");
     map_at(object, "spec")
-        .set(
-            "volumes",
-            doc::to_list(
-                pod.claim_templates.value_or(set_.spec.claim_templates),
-                [&](const std::string& name) {
-                  const Tree source =
-                      Tree::map({{"claimName", kube::text(claim_name(name, pod.name))}});
-                  return Tree::map({{"name", kube::text(name)}, {"persistentVolumeClaim", source}});
-                }));
+        .set("volumes", doc::to_list(pod.claim_templates.value_or(set_.spec.claim_templates),
+                                     [&](const std::string& name) {
+                                       const Tree source = Tree::map(
+                                           {{"claimName", kube::text(claim_name(name, pod.name))}});
+                                       return Tree::map({{"name", kube::text(name)},
+                                                         {"persistentVolumeClaim", source}});
+                                     }));
   }
 
   void update_pod(const LivePod& old, const LivePod& pod, Tree& object) const {

@@ -419,7 +419,7 @@ bool is_storage(const ProcessGroup& group) {
 
 /// Gives every storage server without the figure its even share of `total`.
 bool share_out(std::vector<Member>& groups, const std::optional<std::int64_t>& total,
-               std::optional<std::int64_t> Process::*figure) {
+               std::optional<std::int64_t> Process::* figure) {
   if (!total || *total < 0) return false;
   const std::int64_t servers = sum_of(groups, [](const Member& group) {
     return is_storage(group) ? std::ssize(group.processes) : 0;

@@ -38,7 +38,7 @@ std::string written_host(const World& world, const Address& address, const Serve
 
 /// The number of servers with each value of a locality. A value that is not known counts nowhere.
 std::map<std::string, int> tally(const std::vector<Server>& servers,
-                                 std::string Process::*locality) {
+                                 std::string Process::* locality) {
   std::map<std::string, int> counts;
   for (const Server& server : servers) {
     if (server.process != nullptr) ++counts[server.process->*locality];
@@ -151,7 +151,7 @@ CoordinatorCheck check_coordinators(const World& world) {
     if (std::string problem = problem_of(world, address, server); !problem.empty())
       complain(std::move(problem));
   }
-  const auto exceeds = [&](std::string Process::*locality, std::optional<int> limit) {
+  const auto exceeds = [&](std::string Process::* locality, std::optional<int> limit) {
     const auto is_above = [&](const auto& entry) { return entry.second > *limit; };
     return limit && std::ranges::any_of(tally(known.wanted, locality), is_above);
   };

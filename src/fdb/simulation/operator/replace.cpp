@@ -182,7 +182,7 @@ void replace_failed(World& world) {
 namespace {
 
 bool grows(const std::vector<Container>& now, const std::vector<Container>& wanted) {
-  const auto is_more = [&](std::int64_t Container::*request) {
+  const auto is_more = [&](std::int64_t Container::* request) {
     return sum_of(wanted, request) > sum_of(now, request);
   };
   return !now.empty() && (is_more(&Container::cpu_milli) || is_more(&Container::memory_bytes));

@@ -184,7 +184,7 @@ std::string spread_refusal(const ClusterSpec& desired, int domains) {
 namespace {
 
 struct Field {
-  std::string Candidate::*value;
+  std::string Candidate::* value;
   int limit;
   int hard;
   std::map<std::string, int> taken;
@@ -345,8 +345,8 @@ bool leaves_before(const PackingMember& a, const PackingMember& b) {
 /// An unknown size or age equals every other. That is no order unless it is unknown for all.
 template <class T>
 void forget_unless_complete(std::vector<PackingMember>& members,
-                            std::optional<T> PackingMember::*field) {
-  if (!contains(members, std::nullopt, field)) return;
+                            std::optional<T> PackingMember::* field) {
+  if (!contains(members, std::optional<T>(), field)) return;
   for (PackingMember& member : members) (member.*field).reset();
 }
 

@@ -256,7 +256,7 @@ std::string required_text(const RequiredAddresses& required) {
 }
 
 template <class T>
-void set_field(World& world, std::string_view field, T ClusterStatus::*member, T wanted,
+void set_field(World& world, std::string_view field, T ClusterStatus::* member, T wanted,
                std::string (*text)(const T&)) {
   const T& value = world.status.*member;
   if (value == wanted) return;

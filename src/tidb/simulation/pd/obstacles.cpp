@@ -20,7 +20,7 @@ bool drains_store(const Input& input, const Line& line) {
   return store == nullptr || (store->state != StoreState::Tombstone && store->regions != 0);
 }
 
-Obstacle stopping_setting(const Input& input, bool StoppingSetting::*stops) {
+Obstacle stopping_setting(const Input& input, bool StoppingSetting::* stops) {
   const auto* setting = find_by(pd_scheduling_of(input.live).stopping_settings, true, stops);
   if (setting == nullptr) return {};
   return {fmt::format("{} is {}", setting->name, setting->value),

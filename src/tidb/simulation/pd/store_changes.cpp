@@ -205,7 +205,7 @@ class ChangeReader {
   }
 
   /// The data of a store without current sizes is estimated from its Regions.
-  [[nodiscard]] double bytes_per(std::optional<std::int64_t> Store::*amount) const {
+  [[nodiscard]] double bytes_per(std::optional<std::int64_t> Store::* amount) const {
     double bytes = 0;
     double total = 0;
     for (std::size_t i = 0; i < stores_.size(); ++i) {
