@@ -3,6 +3,7 @@
 #   common         the operator planners, manual pages, completions, docs and example data
 #   ganeti, zsh    the Ganeti tools under their own names and the zsh completion, for an installation from source
 #   beside_ganeti  the Ganeti tools in a private directory, for the Debian package (see package.cmake)
+#   runtime        the C++ runtime of a compiler from outside the distribution (see runtime.cmake)
 #   Development    static libraries, headers and the CMake package
 get_property(tools GLOBAL PROPERTY BALLAST_TOOLS)
 get_property(links GLOBAL PROPERTY BALLAST_TOOL_LINKS)

@@ -7,7 +7,10 @@ endif()
 set(package_folder "${PROJECT_BINARY_DIR}/generated/package")
 file(MAKE_DIRECTORY "${package_folder}")
 file(READ "${PROJECT_SOURCE_DIR}/LICENSE" license)
-file(CONFIGURE OUTPUT "${package_folder}/copyright" CONTENT "Upstream-Name: ballast\n\n${license}\nFiles: *\nLicense: BSD-2-Clause\n" @ONLY)
+file(CONFIGURE OUTPUT "${package_folder}/copyright" CONTENT "Upstream-Name: ballast\n\n${license}\nFiles: *\nLicense: BSD-2-Clause\n
+Files: usr/lib/ballast/runtime/*
+Source: GCC ${CMAKE_CXX_COMPILER_VERSION}, https://gcc.gnu.org/releases.html
+License: GPL-3+ with the GCC Runtime Library Exception 3.1; see /usr/share/common-licenses/GPL-3\n" @ONLY)
 file(TIMESTAMP "${PROJECT_SOURCE_DIR}/CHANGELOG.md" changed "%a, %d %b %Y %H:%M:%S +0000" UTC)
 file(WRITE "${package_folder}/changelog"
   "ballast (${PROJECT_VERSION}) unstable; urgency=medium\n\n  * See CHANGELOG.md of this release.\n\n -- ${BALLAST_MAINTAINER}  ${changed}\n")
@@ -48,8 +51,8 @@ set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_COMPONENTS_GROUPING ONE_PER_GROUP)
-set(CPACK_COMPONENTS_ALL common beside_ganeti debian Development debian_dev)
-foreach(component COMMON BESIDE_GANETI DEBIAN)
+set(CPACK_COMPONENTS_ALL common beside_ganeti runtime debian Development debian_dev)
+foreach(component COMMON BESIDE_GANETI RUNTIME DEBIAN)
   set(CPACK_COMPONENT_${component}_GROUP programs)
 endforeach()
 foreach(component DEVELOPMENT DEBIAN_DEV)

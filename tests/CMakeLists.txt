@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
 find_package(doctest REQUIRED)
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
+find_package(Python3 3.15 REQUIRED COMPONENTS Interpreter)
 
 # ballast_generated_source(TARGET NAME CODE): adds the file NAME.cpp with this code.
 function(ballast_generated_source target name code)

@@ -17,7 +17,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      # The Kubernetes tests install their control plane with micromamba, and skip without it.
+      # The compiler, CMake, Python and the control plane of the Kubernetes tests come from conda-forge.
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
@@ -28,7 +28,7 @@ jobs:
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
-      - run: brew install ninja fmt range-v3 nlohmann-json yaml-cpp tomlplusplus cli11 fast_float
+      - run: brew install cmake ninja fmt range-v3 nlohmann-json yaml-cpp tomlplusplus cli11 fast_float
       - run: cmake --preset release -DBALLAST_TESTS=OFF
       - run: cmake --build build/release --target kubectl-ballast hfdb htidb hplan
       - name: Plan the samples

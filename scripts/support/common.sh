@@ -6,6 +6,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 cd_root() { cd "$root"; }
 say() { echo "${0##*/}: $*" >&2; }
 . "$root/scripts/support/dependencies.sh"
+. "$root/scripts/support/toolchain.sh"
 
 # print_header: prints the comment at the start of the script, which is its help.
 print_header() { sed -n '3,/^[^#]/s/^# //p' "$0"; }
@@ -52,11 +53,9 @@ build() {
 
 # build_tests PRESET: builds everything, and sets `python` to the interpreter of the tests.
 build_tests() {
-  # The distribution's Python is better optimized than one from pyenv. Neither sees the modules of the other.
-  python=/usr/bin/python3
-  if ! "$python" -c 'import sys, jsonschema, yaml; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then
-    python=$(python3 -c 'import sys, yaml; print(sys.executable)' 2>/dev/null || echo "$python")
-  fi
+  need_python
+  # A launcher such as pyenv's would slow down every start.
+  python=$(python3 -c 'import sys; print(sys.executable)')
   configure "$1" BALLAST_TESTS=ON "Python3_EXECUTABLE=$python"
   build "$1" all
 }

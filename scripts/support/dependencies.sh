@@ -6,32 +6,27 @@
 library_packages=(libfmt-dev=header:fmt/format.h librange-v3-dev=header:range/v3/version.hpp
   nlohmann-json3-dev=header:nlohmann/json.hpp libyaml-cpp-dev=header:yaml-cpp/yaml.h libcurl4-openssl-dev=header:curl/curl.h
   libcli11-dev=header:CLI/CLI.hpp libtomlplusplus-dev=header:toml++/toml.h zlib1g-dev=header:zlib.h)
-build_packages=("g++=command:${CXX:-c++}" cmake=command:cmake ninja-build=command:ninja "${library_packages[@]}")
+# toolchain.sh provides the compiler, CMake and Python.
+build_packages=(libc6-dev=header:stdio.h binutils=command:ar ninja-build=command:ninja "${library_packages[@]}")
 # These only make later builds faster.
 rebuild_packages=(ccache=command:ccache mold=command:mold)
 deb_packages=(dpkg-dev=command:dpkg-shlibdeps file=command:file)
-test_packages=(doctest-dev=header:doctest/doctest.h python3=command:python3 python3-yaml=python:yaml jq=command:jq git=command:git
-  curl=command:curl openssl=command:openssl)
+test_packages=(doctest-dev=header:doctest/doctest.h jq=command:jq git=command:git curl=command:curl openssl=command:openssl)
 # Debian 12 has ganeti-htools-3.0, and Debian 13 has ganeti-htools-3.1. apt expands the pattern.
 htools_package='ganeti-htools-3.*=file:/usr/lib/ganeti/[0-9]*/usr/bin/htools'
 # A test that needs one of these skips with the reason if it is absent.
-optional_test_packages=("$htools_package" mandoc=command:mandoc
-  python3-jsonschema=python:jsonschema zsh=command:zsh shellcheck=command:shellcheck "${deb_packages[@]}")
+optional_test_packages=("$htools_package" mandoc=command:mandoc zsh=command:zsh shellcheck=command:shellcheck "${deb_packages[@]}")
 # These have services, or depend on packages that do (D-Bus, the man-db timer), so only CI installs them.
 ci_only_packages=(chromium=command:chromium fish=command:fish man-db=command:man prometheus=command:promtool
   prometheus-node-exporter=command:prometheus-node-exporter)
-check_packages=(clang=command:clang++ clang-tidy=command:clang-tidy clang-format=command:clang-format lld=command:ld.lld
-  "libclang-rt-14-dev=file:/usr/lib/llvm-*/lib/clang/*/lib/linux/libclang_rt.fuzzer-*.a" python3-venv=python:ensurepip
-  shellcheck=command:shellcheck)
-# These only save time. The first two build the plugin of clang-tidy, and the others let scripts/test use Debian's Python.
-speed_packages=("libclang-dev=file:/usr/lib/llvm-*/include/clang/AST/ASTContext.h" "llvm-dev=file:/usr/lib/llvm-*/include/llvm/ADT/StringRef.h"
-  python3-yaml=file:/usr/lib/python3/dist-packages/yaml python3-jsonschema=file:/usr/lib/python3/dist-packages/jsonschema)
+check_packages=(clang-22=command:clang++-22 clang-tidy-22=command:clang-tidy-22 clang-format-22=command:clang-format-22 lld-22=command:ld.lld-22
+  "libclang-rt-22-dev=file:/usr/lib/llvm-22/lib/clang/*/lib/*/libclang_rt.fuzzer*.a" shellcheck=command:shellcheck)
 manual_packages=(doxygen=command:doxygen lintian=command:lintian)
-arm64_packages=(g++-aarch64-linux-gnu=command:aarch64-linux-gnu-g++ qemu-user=command:qemu-aarch64)
+arm64_packages=(qemu-user=command:qemu-aarch64)
 release_packages=(mmdebstrap=command:mmdebstrap umoci=command:umoci git=command:git jq=command:jq)
 drbd_cluster_packages=(qemu-system-x86=command:qemu-system-x86_64 qemu-utils=command:qemu-img debootstrap=file:/usr/sbin/debootstrap
   iproute2=file:/sbin/ip openssh-client=command:ssh e2fsprogs=file:/sbin/mke2fs binutils=command:strip "${deb_packages[@]}")
-bench_packages=("$htools_package" hyperfine=command:hyperfine python3=command:python3 python3-scipy=python:scipy)
+bench_packages=("$htools_package" hyperfine=command:hyperfine)
 
 is_present() {
   local probe=${1#*=} directory
@@ -39,7 +34,6 @@ is_present() {
   case ${probe%%:*} in
     command) command -v "${what%% *}" >/dev/null ;;
     file) compgen -G "$what" >/dev/null ;;
-    python) python3 -c "import $what" 2>/dev/null || /usr/bin/python3 -c "import $what" 2>/dev/null ;;
     header)
       while read -r -d : directory; do
         [[ -z $directory || ! -f $directory/include/$what ]] || return 0
@@ -63,7 +57,7 @@ as_root() {
 }
 
 # services_in PACKAGE...: prints the downloaded packages that ship a systemd unit or an init script, and can enable it.
-# cmake depends on procps, whose script only applies /etc/sysctl.conf at boot.
+# Many packages depend on procps, whose script only applies /etc/sysctl.conf at boot.
 services_in() {
   local package archive enabling
   for package in "$@"; do

@@ -34,6 +34,7 @@ REGROUPING = "f175cdf3"
 # Each file in these directories has its own main(), so they cannot share a translation unit.
 PROGRAMS = ("src/tools", "examples", "tests/property", "tests/fuzz", "tests/bench")
 # At its default depth the analyzer takes hours, mostly inside the standard library.
+TIDY = "clang-tidy-22"
 SHALLOW_ANALYZER = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=5000"]
 # These hold what the programs print, or fragments of it. tests/scripts/printed_shell.py checks the whole scripts.
 PRINTED_SHELL = ("src/", "tests/golden/", "tests/compat/releases/")
@@ -107,7 +108,7 @@ def newer_lines(file: str, base: str) -> list[list[int]]:
 
 def compiler_flags(build: pathlib.Path) -> list[str]:
     """The include paths and definitions of all targets together."""
-    flags = {"-std=c++20": None, f"-I{pathlib.Path('tests').resolve()}": None}
+    flags = {"-std=c++23": None, f"-I{pathlib.Path('tests').resolve()}": None}
     for entry in json.loads((build / "compile_commands.json").read_text()):
         words = shlex.split(entry["command"])
         flags |= {word: None for word in words if word.startswith(("-I", "-DBALLAST_"))}
@@ -125,65 +126,43 @@ def directory_of(file: str) -> str:
 
 
 def tidy_program() -> pathlib.Path:
-    return pathlib.Path(shutil.which("clang-tidy") or sys.exit("lint: clang-tidy is not installed")).resolve()
-
-
-def scope_plugin(build: pathlib.Path) -> list[str]:
-    """Builds tidy_scope.cpp for the installed clang-tidy. Returns the option that loads it, or no option if it cannot be built."""
-    source = pathlib.Path(__file__).with_name("tidy_scope.cpp")
-    tidy = tidy_program()
-    plugin = build.resolve() / "tidy" / f"scope-{tidy.stat().st_mtime_ns}.so"
-    if not plugin.exists() or plugin.stat().st_mtime < source.stat().st_mtime:
-        command = ["clang++", "-std=c++17", "-shared", "-fPIC", f"-isystem{tidy.parents[1]}/include", str(source), "-o", str(plugin)]
-        if subprocess.run(command, check=False).returncode != 0:
-            print("lint: clang-tidy will be slow, because its plugin does not compile. Install libclang-dev and llvm-dev.", flush=True)
-            return []
-    return [f"--load={plugin}"]
+    return pathlib.Path(shutil.which(TIDY) or sys.exit(f"lint: {TIDY} is not installed")).resolve()
 
 
 def fingerprint(source: pathlib.Path, options: list[str], flags: list[str]) -> str | None:
     """A checksum of everything that decides the result for the source, without the checkout's path. None if its includes are unknown."""
-    rule = subprocess.run(["clang++", "-M", "-MTunit", *flags, source], capture_output=True, text=True, check=False)
+    rule = subprocess.run(["clang++-22", "-M", "-MTunit", *flags, source], capture_output=True, text=True, check=False)
     if rule.returncode != 0:
         return None
     included = shlex.split(rule.stdout.replace("\\\n", " "))[1:]
-    script = pathlib.Path(__file__)
-    files = [script, script.with_name("tidy_scope.cpp"), *map(pathlib.Path, [".clang-tidy", *included])]
+    files = list(map(pathlib.Path, [__file__, ".clang-tidy", *included]))
 
     parts = [os.fsencode(word) for word in (str(tidy_program().stat().st_mtime_ns), *options, *flags, *included)]
     parts += [file.read_bytes() for file in files]
     return hashlib.sha256(b"\0".join(parts).replace(os.getcwdb() + b"/", b"")).hexdigest()
 
 
-def tidy_unit(unit: str, files: list[str], lines: dict[str, list[list[int]]], build: pathlib.Path, flags: list[str], plugin: list[str]) -> bool:
+def tidy_unit(unit: str, files: list[str], lines: dict[str, list[list[int]]], build: pathlib.Path, flags: list[str]) -> bool:
     # The analyzer looks into included sources only if the file's name contains "UnifiedSource".
     joined = build / "tidy" / f"UnifiedSource-{unit.replace('/', '-')}.cpp"
     joined.write_text("".join(f'#include "{pathlib.Path(file).resolve()}"\n' for file in files))
     only = json.dumps([{"name": file} | ({"lines": lines[file]} if file in lines else {}) for file in files])
-    command = ["clang-tidy", "--quiet", "--config-file=.clang-tidy", "--header-filter=.*", f"--line-filter={only}", str(joined)]
-
-    def run(options: list[str]) -> subprocess.CompletedProcess[str]:
-        return subprocess.run([*command, *options, "--", *flags, *SHALLOW_ANALYZER], capture_output=True, text=True, check=False)
-
-    key = fingerprint(joined, command + plugin, flags)
+    command = [TIDY, "--quiet", "--config-file=.clang-tidy", "--header-filter=.*", f"--line-filter={only}", str(joined)]
+    key = fingerprint(joined, command, flags)
     if key and (PASSED_UNITS / key).exists():
         return True
 
-    done = run(plugin)
-    if done.returncode != 0 and plugin:
-        # A check may need the body of a library template to see that our code is right, so the failed checks run again on everything.
-        failed = set(re.findall(r"\[([\w.,-]+),-warnings-as-errors]$", done.stdout, re.MULTILINE))
-        done = run([f"--checks=-*,{','.join(failed)}"] if failed and done.returncode > 0 else [])
+    done = subprocess.run([*command, "--", *flags, *SHALLOW_ANALYZER], capture_output=True, text=True, check=False)
     if done.returncode != 0:
         print(f"--- {unit}\n{done.stdout or done.stderr}", flush=True)
-    elif key and key == fingerprint(joined, command + plugin, flags):
+    elif key and key == fingerprint(joined, command, flags):
         # The second checksum rules out an edit during the run.
         PASSED_UNITS.mkdir(parents=True, exist_ok=True)
         (PASSED_UNITS / key).touch()
     return done.returncode == 0
 
 
-def lint_cpp(files: list[str], lines: dict[str, list[list[int]]], build: pathlib.Path, jobs: int, skips_system_headers: bool) -> bool:
+def lint_cpp(files: list[str], lines: dict[str, list[list[int]]], build: pathlib.Path, jobs: int) -> bool:
     """Files that are compiled together are linted together, because most of the time goes into the headers that they share."""
     compiled = compiled_sources(build)
     position = {source: index for index, source in enumerate(compiled)}
@@ -194,16 +173,15 @@ def lint_cpp(files: list[str], lines: dict[str, list[list[int]]], build: pathlib
         units.setdefault(unit, []).append(file)
     flags = compiler_flags(build)
     (build / "tidy").mkdir(exist_ok=True)
-    plugin = scope_plugin(build) if units and skips_system_headers else []
     with ThreadPoolExecutor(jobs) as pool:
-        results = list(pool.map(lambda unit: tidy_unit(unit, units[unit], lines, build, flags, plugin), units))
+        results = list(pool.map(lambda unit: tidy_unit(unit, units[unit], lines, build, flags), units))
     print(f"clang-tidy: {len(files)} files in {len(units)} units, of which {sum(results)} passed")
     return all(results)
 
 
 def lint_python(files: list[str]) -> bool:
     typed = [file for file in files if not file.startswith("tests/")]
-    commands = [["ruff", "check", "--no-cache", "--line-length=160", "--select=E,F,W,B,UP", "--target-version=py311", *files]] if files else []
+    commands = [["ruff", "check", "--no-cache", "--line-length=160", "--select=E,F,W,B,UP", "--target-version=py315", *files]] if files else []
     commands += [["mypy", "--strict", f"--cache-dir={os.devnull}", *typed]] if typed else []
     return all([subprocess.run(command, check=False).returncode == 0 for command in commands])
 
@@ -241,7 +219,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--build", type=pathlib.Path, default=pathlib.Path("build/release"), help="a finished build")
     parser.add_argument("--jobs", type=int, default=os.cpu_count())
-    parser.add_argument("--all", action="store_true", help="every source and header, changed or not, without the plugin that skips system headers")
+    parser.add_argument("--all", action="store_true", help="every source and header, changed or not")
     parser.add_argument("linter", choices=["tidy", "python", "shell"])
     parser.add_argument("paths", nargs="*", metavar="PATH")
     args = parser.parse_args()
@@ -250,7 +228,7 @@ def main() -> int:
     prefixes = tuple(args.paths) or ("",)
     files = [file for file in files if file.startswith(prefixes) or directory_of(file).startswith(prefixes)]
     if args.linter == "tidy":
-        return 0 if lint_cpp(files, lines, args.build, args.jobs, not args.all) else 1
+        return 0 if lint_cpp(files, lines, args.build, args.jobs) else 1
     return 0 if (lint_python(files) if args.linter == "python" else lint_shell(files)) else 1
 
 

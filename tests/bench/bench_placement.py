@@ -4,7 +4,7 @@
 
 fill       the share of the capacity at which hail first refuses, and at which a unit first is 95 % full
 speed      the CPU time of hail and of a drain on 640 nodes
-nodes-for  hspace --nodes-for against an integer program (HiGHS, from python3-scipy)
+nodes-for  hspace --nodes-for against an integer program (HiGHS, from SciPy)
 drain      hbal -E against that program, which may give the instances of the node any other nodes
 cron       60 days with three changes each, and the cron line at night
 

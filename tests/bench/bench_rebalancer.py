@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """bench_rebalancer.py --bin DIR [--roadef DIR] [NAME...]: hbal and Meta's Rebalancer on the ROADEF clusters.
 
-Needs the PyPI package `rebalancer`, which needs Python 3.12: run scripts/bench inside such a virtual environment. Both programs
+Needs the PyPI package `rebalancer`, which needs Python 3.12: run this file inside such a virtual environment. Both programs
 balance memory and vCPUs under capacities and exclusion tags. Rebalancer gets as many moves as hbal's greedy plan has, and at most
 --limit seconds. The spreads are standard deviations over the nodes, of the share of memory in use and of vCPUs per physical CPU.
 """

@@ -74,7 +74,7 @@ class Dependencies(unittest.TestCase):
         for script in (ROOT / ".ci/run", *(path for path in (ROOT / "scripts").iterdir() if path.is_file())):
             for words in re.findall(r"(?m)(?:^ *|[{&] |=yes )(?:need|want) ([^&\n]+)", script.read_text()):
                 for word in words.split():
-                    self.assertRegex(word, r"_packages\[@\]|=(command|file|header|python):", script)
+                    self.assertRegex(word, r"_packages\[@\]|=(command|file|header):", script)
 
     def test_the_development_package_depends_on_every_library(self):
         _, libraries, _ = run('echo "${library_packages[@]%%=*}" >&2')

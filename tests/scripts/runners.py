@@ -64,7 +64,7 @@ class Runners(unittest.TestCase):
             self.assertIn(word, done.stderr)
 
 
-@unittest.skipUnless(shutil.which("clang-tidy") and shutil.which("clang++"), "clang-tidy is not installed")
+@unittest.skipUnless(shutil.which("clang-tidy-22") and shutil.which("clang++-22"), "clang-tidy is not installed")
 class TidyCache(unittest.TestCase):
     def setUp(self):
         self.directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
@@ -77,8 +77,8 @@ class TidyCache(unittest.TestCase):
             pathlib.Path(".clang-tidy").write_text(f"Checks: '-*,{check}'\nWarningsAsErrors: '*'\n")
             pathlib.Path("a.hpp").write_text(f"#pragma once\n{header}\n")
             pathlib.Path("a.cpp").write_text('#include "a.hpp"\ntypedef int Count;\n')
-            passes = lint.tidy_unit("a", ["a.cpp", "a.hpp"], {}, pathlib.Path("build"), ["-std=c++20"], [])
-        return passes, any(call.args[0][0] == "clang-tidy" for call in run.call_args_list)
+            passes = lint.tidy_unit("a", ["a.cpp", "a.hpp"], {}, pathlib.Path("build"), ["-std=c++23"])
+        return passes, any(call.args[0][0] == lint.TIDY for call in run.call_args_list)
 
     def test_checkouts_share_a_pass(self):
         self.assertEqual([self.lint("one"), self.lint("the other")], [(True, True), (True, False)])

@@ -1,8 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Holds every JSON document of the suite among the golden cases against the schema of its format with an independent validator (Debian:
-python3-jsonschema), plans and reports apart, which have checks of their own; then spoilt copies, which must be refused.
-Exit status 77 where the validator is absent.
+"""Holds every JSON document of the suite among the golden cases against the schema of its format with an independent validator,
+plans and reports apart, which have checks of their own; then spoilt copies, which must be refused.
 """
 import copy
 import json

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 """Holds every report document among the golden cases (format "ballast-report") against data/report.schema.json with an independent
-validator (Debian: python3-jsonschema); then spoilt ones, which must be refused. Exit status 77 where the validator is absent.
+validator; then spoilt ones, which must be refused.
 """
 import copy
 import json

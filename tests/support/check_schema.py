@@ -1,24 +1,16 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Holds plans against data/plan.schema.json with an independent validator (Debian: python3-jsonschema).
+"""Holds plans against data/plan.schema.json with an independent validator.
 
 check_schema.py PROPERTY_PLAN_JSON: random plans that use every key, every plan in data/plans and among the golden cases; then spoilt ones, which must be refused.
-Exit status 77 where the validator is absent.
 """
 import copy
 import json
-import os
 import pathlib
 import subprocess
 import sys
 
-try:
-    import jsonschema
-except ImportError:
-    if sys.executable != "/usr/bin/python3" and os.access("/usr/bin/python3", os.X_OK):
-        os.execv("/usr/bin/python3", ["/usr/bin/python3", *sys.argv])
-    print("no jsonschema")
-    sys.exit(77)
+import jsonschema
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SEEDS = 60

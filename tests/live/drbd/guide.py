@@ -2,7 +2,6 @@
 """The setup section of docs/ganeti.md, run as it is written there, and followed by a master failover."""
 import pathlib
 import re
-import shutil
 import subprocess
 import tempfile
 import textwrap
@@ -10,7 +9,6 @@ import textwrap
 from .cluster import CANDIDATES, NODES, STORAGE_FILE, require, say
 
 GUIDE = pathlib.Path(__file__).resolve().parents[3] / "docs/ganeti.md"
-TOOLS = ("hail", "hbal", "hcheck", "hinfo", "hroller", "hscan", "hspace", "hsqueeze")
 REFRESH = "/etc/cron.daily/ballast-storage"
 SNAPSHOT = pathlib.PurePath(STORAGE_FILE)
 
@@ -31,17 +29,18 @@ def uninstall(cluster):
 def install_programs(cluster, programs, nodes):
     """Does what scripts/install does with the programs, because the nodes have no compiler."""
     with tempfile.TemporaryDirectory() as directory:
-        files = [shutil.copy(programs / name, directory, follow_symlinks=False) for name in ("htools", *TOOLS)]
-        subprocess.run(["strip", *(file for file in files if not pathlib.Path(file).is_symlink())], check=True)
+        for component in ("ganeti", "runtime"):
+            subprocess.run(["cmake", "--install", programs.parent, "--prefix", directory, "--strip", "--component", component],
+                           stdout=subprocess.DEVNULL, check=True)
         for node in nodes:
-            cluster.control("copy", node, "/usr/local/bin", *files)
+            cluster.control("copy", node, "/usr/local", *pathlib.Path(directory).iterdir())
     cluster.on_each("set -e\n" + shell_blocks()[1], nodes)
 
 
 def install_package(cluster, programs, nodes):
     """Packages the build that the programs are in. Compression would only cost time."""
     with tempfile.TemporaryDirectory() as directory:
-        done = subprocess.run(["cpack", "-B", directory, "-D", "CPACK_COMPONENTS_ALL=common;beside_ganeti;debian",
+        done = subprocess.run(["cpack", "-B", directory, "-D", "CPACK_COMPONENTS_ALL=common;beside_ganeti;runtime;debian",
                                "-D", "CPACK_DEBIAN_COMPRESSION_TYPE=none"], cwd=programs.parent, capture_output=True, text=True, check=False)
         require(done.returncode == 0, f"cpack failed in {programs.parent}:\n{done.stdout}{done.stderr}")
         for node in nodes:

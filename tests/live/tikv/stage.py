@@ -34,7 +34,7 @@ def place(cluster, layout):
 
     def are_placed():
         regions = sorted(cluster.regions, key=lambda region: region["start_key"])
-        return len(regions) == len(layout) and all(list(map(is_placed, regions, layout)))
+        return len(regions) == len(layout) and all(list(map(is_placed, regions, layout, strict=True)))
 
     cluster.wait_until("the Regions are in place", are_placed)
 
