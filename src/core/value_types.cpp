@@ -107,7 +107,7 @@ bool is_typed_value(std::string_view path, std::string_view text) {
   const auto digits =
       std::ranges::count_if(text, [](unsigned char c) { return std::isdigit(c) != 0; });
   if (is_plain_value(text))
-    return static_cast<std::size_t>(digits) <= kMostDigits || !names_password(path);
+    return std::cmp_less_equal(digits, kMostDigits) || !names_password(path);
   if (path.ends_with(']')) path = path.substr(0, path.rfind('['));
   const auto is_at = [&](std::string_view patterns) {
     return std::ranges::any_of(split(patterns, ' '),

@@ -82,9 +82,6 @@ def check_unusable_libcurl(checks):
     """Only a request needs libcurl. The loader stops at an empty file with the library's name."""
     for name in ("libcurl.so.4", "libcurl-gnutls.so.4"):
         (checks.work / name).touch()
-    if checks.run("hinfo", "--version", LD_LIBRARY_PATH=str(checks.work)).returncode == 127:
-        print("skipped: an unusable libcurl, because this linker keeps unused libraries")
-        return
     with servers.web(good) as address:
         checks.expect("an unusable libcurl", checks.run("hinfo", "-m", f"http://{address}", LD_LIBRARY_PATH=str(checks.work)), 1,
                       f"{FAILED}Curl error for 'http://{address}/2/groups?bulk=1', error CurlFailedInit ({checks.work}/libcurl.so.4: ...")

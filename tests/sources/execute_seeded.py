@@ -163,9 +163,11 @@ class Scenario:
 
     def serve(self, process, respond):
         """The tools use one connection at a time, so no thread is needed."""
-        calls, ended = 0, os.pidfd_open(process.pid)
+        calls = 0
         try:
-            while self.listener in select.select([self.listener, ended], [], [])[0]:
+            while (is_called := select.select([self.listener], [], [], 0.005)[0]) or process.poll() is None:
+                if not is_called:
+                    continue
                 with self.listener.accept()[0] as connection, contextlib.suppress(ConnectionError):
                     received = b""
                     while piece := connection.recv(1 << 16):
@@ -181,8 +183,6 @@ class Scenario:
         except BaseException:
             process.kill()
             raise
-        finally:
-            os.close(ended)
 
     def run_once(self):
         self.history, self.own_jobs = [], []

@@ -270,7 +270,8 @@ Priorities priorities_of(const std::vector<Region>& regions) {
 /// The wanted region of that main data center; the bare data center where none is wanted.
 Region wanted_region(const std::vector<Region>& wanted, const std::string& id, int priority) {
   const auto found = std::ranges::find(wanted, id, &main_id);
-  Region region = found == wanted.end() ? Region{{{id, 0, false}}, 0, ""} : *found;
+  Region region{{{id, 0, false}}, 0, ""};
+  if (found != wanted.end()) region = *found;
   set_priority(region, priority);
   return region;
 }
