@@ -58,7 +58,7 @@ Option::Option(Option shared, std::string tool_names, HelpSection section, InPla
   in_plan = use;
   group = section.heading;
   is_common = section.is_common;
-  is_reference = tools.find(':') != std::string::npos;
+  is_reference = tools.contains(':');
 }
 
 Option::Option(std::string_view names, std::string tool_names, HelpSection section, InPlan use,

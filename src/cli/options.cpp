@@ -475,7 +475,7 @@ std::vector<std::string> footer_lines(const Usage& usage, std::string_view comma
     return line.starts_with(' ') && !is_comment(line);
   };
   const auto runs_command = [&](const std::string& line) {
-    return line.find(fmt::format("{} {}", usage.tool, command)) != std::string::npos;
+    return line.contains(fmt::format("{} {}", usage.tool, command));
   };
 
   std::vector<std::string> lines;

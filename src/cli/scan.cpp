@@ -139,8 +139,8 @@ std::vector<std::string> related_options(std::string_view name, const std::vecto
     for (std::string_view word : split(name, '-')) {
       if (word.ends_with('s')) word.remove_suffix(1);
       if (word.size() < kShortestWord) continue;
-      if (option.name.find(word) != std::string::npos) points += 4;
-      if (option.help.find(fmt::format(" {}", word)) != std::string::npos) points += 2;
+      if (option.name.contains(word)) points += 4;
+      if (option.help.contains(fmt::format(" {}", word))) points += 2;
     }
     return points > 0 && option.is_common ? points + 1 : points;
   };

@@ -214,7 +214,7 @@ struct NumberedName {
     constexpr std::string_view kDigits = "0123456789";
     constexpr std::size_t kMostDigits = 15;
     const std::size_t last = name.find_last_of(kDigits);
-    if (last == std::string_view::npos || name.find(' ') != std::string_view::npos) return;
+    if (last == std::string_view::npos || name.contains(' ')) return;
     const std::size_t first = name.find_last_not_of(kDigits, last) + 1;
     if (last - first >= kMostDigits) return;
 

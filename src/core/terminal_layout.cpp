@@ -45,7 +45,7 @@ bool sticks(std::string_view before, std::string_view word) {
 /// separator. A file or an address stays whole, so that it can be copied.
 void append_in_parts(std::string_view word, std::size_t indent, std::size_t width,
                      std::vector<std::string>& words) {
-  const bool is_location = word.starts_with('/') || word.find("://") != std::string_view::npos;
+  const bool is_location = word.starts_with('/') || word.contains("://");
   while (!is_location && width < kTextWidth && indent < width && indent + word.size() > width) {
     const std::size_t end = word.find_last_of(".,;[", width - indent - 1);
     if (end == std::string_view::npos) break;

@@ -18,8 +18,7 @@ inline constexpr std::string_view kStandIn = "hidden-secret-";
 inline constexpr std::string_view kUnknownValue = "unknown-value-";
 
 inline bool has_stand_in(std::string_view text) {
-  return text.find(kStandIn) != std::string_view::npos ||
-         text.find(kUnknownValue) != std::string_view::npos;
+  return text.contains(kStandIn) || text.contains(kUnknownValue);
 }
 
 /// Whether the spelling alone shows a setting: a known choice, a version, a quantity with a unit,

@@ -377,7 +377,7 @@ bool is_shell_prompt(std::string_view line) {
 
 bool is_notice(std::string_view line) {
   return starts_like(line, kNoticeStarts) || is_shell_prompt(line) ||
-         (is_feature_off(line) && line.find('{') == std::string_view::npos);
+         (is_feature_off(line) && !line.contains('{'));
 }
 
 bool is_blank_line(std::string_view line) {
@@ -387,7 +387,7 @@ bool is_blank_line(std::string_view line) {
 }  // namespace
 
 bool is_feature_off(std::string_view text) {
-  const auto has = [&](std::string_view part) { return text.find(part) != std::string_view::npos; };
+  const auto has = [&](std::string_view part) { return text.contains(part); };
   return (has("[412]") && has(kRulesAreOff)) || has("[404] scheduler not found");
 }
 
@@ -399,7 +399,7 @@ std::optional<std::string> without_notices(std::string_view text, bool is_anywhe
     const std::string_view line = line_from(text, start);
     is_in_log = is_in_log || line.starts_with("==== START logs for ");
     if (is_in_log || is_notice(line)) {
-      is_in_log = is_in_log && line.find("==== END logs for ") == std::string_view::npos;
+      is_in_log = is_in_log && !line.contains("==== END logs for ");
       (rest ? *rest : rest.emplace()) += text.substr(copied, start - copied);
       copied = start + line.size();
     } else if (!is_anywhere && !is_blank_line(line)) {

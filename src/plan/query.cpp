@@ -24,8 +24,7 @@ std::string jq_test(std::string_view filter, std::string_view arguments) {
 }
 
 bool has_unchecked_pipe(std::string_view command) {
-  return command.find(" | jq -en ") != std::string_view::npos &&
-         command.find(kPrintAnswer) == std::string_view::npos;
+  return command.contains(" | jq -en ") && !command.contains(kPrintAnswer);
 }
 
 }  // namespace ballast::plan

@@ -300,9 +300,7 @@ void find_low_space(const Examined& at, judge::Conditions& found) {
   }
 }
 
-bool is_limited_by_space(const Database& db) {
-  return db.limited_by.find("min_free_space") != std::string::npos;
-}
+bool is_limited_by_space(const Database& db) { return db.limited_by.contains("min_free_space"); }
 
 void find_exhausted_space(const Examined& at, judge::Conditions& found) {
   if (is_limited_by_space(at.db))

@@ -683,7 +683,7 @@ class DifferenceReview {
     const bool is_template = part.ends_with("Template");
     // This variable is the only list item that has a rule of its own.
     const std::string inner =
-        path.find("[foundationdb].env[ENABLE_NODE_WATCH]") != std::string::npos
+        path.contains("[foundationdb].env[ENABLE_NODE_WATCH]")
             ? "ENABLE_NODE_WATCH"
             : operators::without_items(
                   is_template ? path.substr(std::min(path.size(), part.size() + 1)) : path);

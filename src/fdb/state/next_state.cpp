@@ -216,8 +216,7 @@ void share_connection_string(std::vector<World>& worlds) {
   const World* author = find_where(worlds, [](const World& world) {
     return !world.db.coordinators.empty() &&
            std::ranges::all_of(world.db.coordinators, [&](const CoordinatorState& coordinator) {
-             return world.status.connection_string.find(to_string(coordinator.address)) !=
-                    std::string::npos;
+             return world.status.connection_string.contains(to_string(coordinator.address));
            });
   });
   const std::string shared = author == nullptr ? "" : author->status.connection_string;

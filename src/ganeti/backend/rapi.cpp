@@ -167,8 +167,7 @@ Error worded(const std::string& url, const HttpOptions& options, const HttpError
     more +=
         " (the password was not sent; pass the server's certificate with --rapi-ca FILE, and add "
         "--rapi-any-name if Ganeti generated it)";
-  } else if (is_untrusted && !options.any_host_name &&
-             error.detail.find("host name") != std::string::npos) {
+  } else if (is_untrusted && !options.any_host_name && error.detail.contains("host name")) {
     more += " (Ganeti's own certificates need --rapi-any-name)";
   }
   return Error{

@@ -169,8 +169,7 @@ class StatusReader {
     if (files.empty()) return assume_no_status(capture_, first_failure);
     for (const SchedulingQuery& query : kSchedulingQueries) {
       const auto needed = files.find(query.needed_file);
-      if (needed == files.end() || needed->second.text.find(query.needed_text) == std::string::npos)
-        continue;
+      if (needed == files.end() || !needed->second.text.contains(query.needed_text)) continue;
       if (auto response = ask_any_pod({query.file, query.words, "", "", ""})) {
         files[std::string(query.file)] = std::move(*response);
       } else if (query.words.starts_with("scheduler") && first_failure.empty()) {
@@ -231,8 +230,7 @@ class StatusReader {
       failure_ = "exec was denied";
       is_denied_ = true;
     }
-    are_rules_off_ =
-        query.key == "group_id" && failure.message.find(kube::kRulesAreOff) != std::string::npos;
+    are_rules_off_ = query.key == "group_id" && failure.message.contains(kube::kRulesAreOff);
     return std::nullopt;
   }
 

@@ -63,10 +63,9 @@ struct Reach {
 /// Whether a key or a value contains the text, which may be a part of an embedded document.
 bool holds_text(const doc::Tree& node, std::string_view text) {
   const auto is_in_entry = [&](const doc::Tree::Entry& entry) {
-    return entry.first.find(text) != std::string::npos || holds_text(entry.second, text);
+    return entry.first.contains(text) || holds_text(entry.second, text);
   };
-  return node.text().find(text) != std::string::npos ||
-         std::ranges::any_of(node.entries(), is_in_entry) ||
+  return node.text().contains(text) || std::ranges::any_of(node.entries(), is_in_entry) ||
          std::ranges::any_of(node.items(),
                              [&](const auto& item) { return holds_text(item, text); });
 }

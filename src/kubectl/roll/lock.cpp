@@ -35,7 +35,7 @@ std::optional<bool> has_ended(const std::string& process) {
 
   // In a container, nobody may collect the status of an orphan.
   const std::string status = read_file_raw(fmt::format("/proc/{}/status", *id)).value_or("");
-  return status.find("\nState:\tZ") != std::string::npos;
+  return status.contains("\nState:\tZ");
 }
 
 /// The content of a JSON string, as one plain word.

@@ -82,7 +82,7 @@ bool has_coordinators(const doc::Tree& status, const std::string& addresses) {
   const std::string connection = text_at(status, {"cluster", "connection_string"});
   return text_at(status, {"cluster", "recovery_state", "name"}) == "fully_recovered" &&
          std::ranges::all_of(split(addresses, ','), [&](std::string_view address) {
-           return connection.find(address) != std::string::npos;
+           return connection.contains(address);
          });
 }
 

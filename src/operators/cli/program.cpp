@@ -114,7 +114,7 @@ class Run {
     if (argument == "-" || std::filesystem::exists(argument, ignored)) return "";
 
     std::string problem = "there is no such file or directory";
-    if (argument.find('=') != std::string::npos)
+    if (argument.contains('='))
       return problem + "; to change a field, use --set " + visible(shell_word(argument));
     if (subcommand == "drain" || subcommand == "roll")
       return problem + "; to name a node, use --node " + visible(shell_word(argument));

@@ -30,8 +30,7 @@ std::string saved_name(std::string label) {
 }
 
 bool is_saved_pool(const std::string& directory) {
-  return read_file_raw(directory + "/" + kPoolFile).value_or("").find(R"("ballast-pool")") !=
-         std::string::npos;
+  return read_file_raw(directory + "/" + kPoolFile).value_or("").contains(R"("ballast-pool")");
 }
 
 std::string saved_pool_text(const Pool& pool, const std::string& objects) {

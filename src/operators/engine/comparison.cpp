@@ -78,8 +78,7 @@ bool takes_capacity(const plan::Plan& plan, bool is_drain) {
   if (plan.steps.empty()) return false;
   const auto is_resource = [](const plan::Change& change) {
     constexpr std::array kKeys{"requests", "limits", "resources", "nodeSelector", "affinity"};
-    return std::ranges::any_of(
-        kKeys, [&](const char* key) { return change.path.find(key) != std::string::npos; });
+    return std::ranges::any_of(kKeys, [&](const char* key) { return change.path.contains(key); });
   };
   const plan::Totals& totals = plan.totals;
   return totals.added.value_or(0) > 0 || totals.replaced.value_or(0) > 0 ||

@@ -117,7 +117,7 @@ bool Disclosure::allows(const Assignments& assignments) const {
     const std::string path = assigned_path(assignment);
     if (contains(typed_, assignment) || path.size() == assignment.size()) return true;
     // Such an escape is in a name that has its value; see name_in_path().
-    if (path.find("\\=") != std::string::npos) return false;
+    if (path.contains("\\=")) return false;
     const auto value = doc::parse_yaml(assignment.substr(path.size() + 1), "");
     return value && (value->empty() ||
                      !repeats_inputs(classified("spec." + path, value->front().to_value())));

@@ -45,8 +45,8 @@ class SchemaStore {
     if (node.is_string() && !types_.is_null()) return referenced(node.get<std::string>());
     if (!node.is_object()) throw std::invalid_argument("expected a mapping, found " + node.dump());
     if (node.value("x-kubernetes-int-or-string", false)) {
-      const bool is_quantity = node.value("format", "") == "quantity" ||
-                               node.value("pattern", "").find("KMGTPE") != std::string::npos;
+      const bool is_quantity =
+          node.value("format", "") == "quantity" || node.value("pattern", "").contains("KMGTPE");
       return keep({is_quantity ? Type::Quantity : Type::IntOrString});
     }
     const std::string type = node.value("type", "");
@@ -207,7 +207,7 @@ std::vector<UnknownField> Crd::rejected_fields(doc::Tree before, doc::Tree after
   const auto known = prune(before, *spec, path);
   auto found = prune(after, *spec, path);
   std::erase_if(found, [&](const UnknownField& field) {
-    if (is_older && field.path.find("Template.") == std::string::npos) return true;
+    if (is_older && !field.path.contains("Template.")) return true;
     // A new value of a recorded field would get steps that never happen.
     const bool is_planned = has_field(*recorded, field.keys);
     return std::ranges::any_of(known, [&](const UnknownField& old) {

@@ -19,7 +19,7 @@ namespace {
 
 bool runs_operator(const doc::Tree& container, OperatorProduct product) {
   const std::string image = text_at(container, {"image"});
-  const auto has = [&](std::string_view part) { return image.find(part) != std::string::npos; };
+  const auto has = [&](std::string_view part) { return image.contains(part); };
   if (product == OperatorProduct::Fdb) return has("fdb-kubernetes-operator");
   // The image of v1 also runs the discovery service, the scheduler and the webhook.
   const bool is_v1 = std::ranges::any_of(command_line(container), [](const std::string& word) {
@@ -74,9 +74,7 @@ std::vector<std::string> expanded_command(const doc::Tree& container, const Vari
 }
 
 /// Empty if only the running pod knows a part of the value.
-std::string known_value(const std::string& value) {
-  return value.find("$(") == std::string::npos ? value : "";
-}
+std::string known_value(const std::string& value) { return !value.contains("$(") ? value : ""; }
 
 }  // namespace
 

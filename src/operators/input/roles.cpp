@@ -214,8 +214,7 @@ std::optional<Error> mistyped_cluster(std::span<const doc::Tree> documents) {
       return edit_distance(lower_case(kind), lower_case(known)) <= 1;
     });
     // Other projects have a kind Cluster too.
-    if (meant == nullptr || (*meant == "Cluster" && version.find("pingcap") == std::string::npos))
-      continue;
+    if (meant == nullptr || (*meant == "Cluster" && !version.contains("pingcap"))) continue;
     return ignored_because(object, *meant == kind
                                        ? "its apiVersion is not core.pingcap.com/v1alpha1"
                                        : fmt::format("its kind is not {}", *meant));

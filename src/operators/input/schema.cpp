@@ -449,8 +449,7 @@ std::vector<Violation> fields_left_out(const doc::Tree& object, const doc::Tree&
   // A misspelled key is also a missing one, and the error about its spelling is the useful one.
   if (contains(added, Violation::Kind::Unknown, &Violation::kind)) return {};
   return filtered(added, [](const Violation& one) {
-    return one.kind == Violation::Kind::Missing && one.place == Place() &&
-           one.path.find('[') != std::string::npos;
+    return one.kind == Violation::Kind::Missing && one.place == Place() && one.path.contains('[');
   });
 }
 

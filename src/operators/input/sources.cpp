@@ -148,7 +148,7 @@ std::string_view pd_outage(const Source& source) {
 
   const std::string failures = joined(kube::failure_lines(*source.text()), "\n");
   for (const auto& [code, cause] : kOutages) {
-    if (failures.find(code) != std::string::npos) return cause;
+    if (failures.contains(code)) return cause;
   }
   return "";
 }

@@ -120,7 +120,7 @@ constexpr std::optional<Levels> levels_in(std::string_view cells) {
 consteval bool is_table_complete() {
   std::size_t next = 0;
   for (const KindRow& row : kKinds) {
-    const bool blocks = row.cells.find('B') != std::string_view::npos;
+    const bool blocks = row.cells.contains('B');
     if (static_cast<std::size_t>(row.kind) != next++ || !levels_in(row.cells) ||
         blocks == row.block.empty())
       return false;

@@ -80,7 +80,7 @@ bool is_variable_name(std::string_view text) {
 }
 
 bool is_port_name(std::string_view text) {
-  return text.size() <= 15 && is_label(text) && text.find("--") == std::string_view::npos &&
+  return text.size() <= 15 && is_label(text) && !text.contains("--") &&
          text.find_first_not_of("-0123456789") != std::string_view::npos;
 }
 

@@ -71,7 +71,7 @@ bool drops_magnitude(const SettingRow& row, const LeadingNumber& number,
     return std::abs(*intended) >= read * 10 || std::abs(*intended) * 10 <= read;
   }
   if (rest == "s") return row.name.ends_with("_ms");
-  if (rest == "%") return row.name.find("percent") == std::string_view::npos;
+  if (rest == "%") return !row.name.contains("percent");
   return rest.find_first_of("0123456789") != std::string::npos ||
          contains(std::array{"ns", "us", "ms", "min", "h", "d"}, rest);
 }

@@ -184,7 +184,7 @@ void resource(const Field& all, const std::string& name, const Field& amount) {
   quantity(amount);
   amount.has(Syntax::LabelKey, name);
   if (name == "cpu" || name == "memory" || name == "ephemeral-storage" ||
-      name.find("kubernetes.io/") != std::string::npos)
+      name.contains("kubernetes.io/"))
     return;
   const bool is_pages = name.starts_with("hugepages-");
   if (!is_pages && (!contains(name, '/') || name.starts_with("requests.")))

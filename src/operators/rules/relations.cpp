@@ -77,7 +77,7 @@ std::string amount_text(const Meaning& value, std::string_view type) {
 
 /// Whether `item` is in the JSON list, or for "under", whether one of its directories is.
 bool is_in_list(std::string item, std::string_view sign, std::string_view list) {
-  while (list.find(doc::emit_json(doc::Tree::string(item))) == std::string_view::npos) {
+  while (!list.contains(doc::emit_json(doc::Tree::string(item)))) {
     if (sign != "under" || !contains(item, '/')) return false;
     item.resize(item.rfind('/'));
   }
@@ -271,7 +271,7 @@ class StartValues {
   /// Whether the row applies to this start.
   [[nodiscard]] Truth premise(const RelationRow& row) const {
     const auto lacks_previous = [&](std::string_view cell) {
-      return previous_ == nullptr && cell.find(kPreviousPrefix) != std::string_view::npos;
+      return previous_ == nullptr && cell.contains(kPreviousPrefix);
     };
     if (!covers(row) || lacks_previous(row.conditions) || lacks_previous(row.requirement))
       return Truth::False;

@@ -48,7 +48,7 @@ std::string code_block(const std::vector<std::string>& lines) {
 bool is_letter_or_digit(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; }
 
 bool is_in_token(char c) {
-  return is_letter_or_digit(c) || std::string_view("@#_-+/.:%=").find(c) != std::string_view::npos;
+  return is_letter_or_digit(c) || std::string_view("@#_-+/.:%=").contains(c);
 }
 
 /// GitHub and GitLab turn @name, #12, addresses and :emoji: into links or pictures even after a

@@ -44,8 +44,7 @@ std::string with_steps(const plan::Plan& plan, std::string text, const std::vect
 }
 
 std::string with_code(const plan::Plan& plan, const std::string& text, const std::string& code) {
-  const bool shows_code =
-      has_operator(plan.system) && !text.empty() && text.find(code) == std::string::npos;
+  const bool shows_code = has_operator(plan.system) && !text.empty() && !text.contains(code);
   if (shows_code) return followed_by_code(text, code);
   return text.empty() ? code : text;
 }
@@ -135,8 +134,7 @@ bool is_in_headline(const plan::Plan& plan, const plan::Difference& difference) 
     std::string text = value_text(value);
     if (const auto* flag = value.get<bool>()) text = *flag ? "true" : "false";
     if (plan::is_new_version(difference.change)) text.erase(0, text.rfind(':') + 1);
-    return value.is_null() || value == Value::list() ||
-           plan.headline.find(text) != std::string::npos;
+    return value.is_null() || value == Value::list() || plan.headline.contains(text);
   };
   const plan::Change& change = difference.change;
   return plan::fits_headline(plan, difference) && !change.to.is_null() && has(change.from) &&

@@ -32,8 +32,7 @@ std::string host_in(const std::string& address) {
 }
 
 bool is_ip_address(const std::string& host) {
-  return host.find(':') != std::string::npos ||
-         host.find_first_not_of("0123456789.") == std::string::npos;
+  return host.contains(':') || host.find_first_not_of("0123456789.") == std::string::npos;
 }
 
 /// The first label of a DNS name, which in Kubernetes is the name of the pod.
@@ -92,9 +91,9 @@ class PdReader {
 
   void read(const operators::Source& source) {
     if (kube::is_feature_off(*source.text())) {
-      data_.are_rules_off |= source.text()->find(kube::kRulesAreOff) != std::string::npos;
+      data_.are_rules_off |= source.text()->contains(kube::kRulesAreOff);
       // A session has further responses.
-      if (source.text()->find('{') == std::string::npos) return;
+      if (!source.text()->contains('{')) return;
     }
     const auto* documents = documents_in(source, kExpected, errors_);
     if (documents == nullptr) return;

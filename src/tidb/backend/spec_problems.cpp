@@ -307,8 +307,7 @@ std::string running_operator(const KubeData& kube, const Documents& desired, std
                                            pod.component == "discovery" &&
                                            (desired.objects.empty() || is_ours(pod));
       if (is_operator) return std::string(split_image_name(image).tag.value_or(""));
-      if (!is_v2 && pod.component == "controller-manager" &&
-          image.find("tidb-operator:v1.") != std::string::npos)
+      if (!is_v2 && pod.component == "controller-manager" && image.contains("tidb-operator:v1."))
         releases.emplace(split_image_name(image).tag.value_or(""));
     }
   }

@@ -551,7 +551,7 @@ void find_mismatches(const Examined& at, judge::Conditions& found) {
   find_unmatched_servers(at.live, pods, found);
   const std::set<std::string> used = used_claims(at.live);
   for (const Claim& claim : at.live.claims) {
-    const bool is_ours = claim.name.find("-" + at.spec.name + "-") != std::string::npos;
+    const bool is_ours = claim.name.contains("-" + at.spec.name + "-");
     if (is_ours && !claim.is_foreign && !used.contains(claim.name))
       note("claim-left-over", fmt::format("PVC {} is left over, {}marked for deletion", claim.name,
                                           claim.deferred ? "" : "not "));

@@ -36,7 +36,7 @@ void unknown_helper(const FieldEdit& edit, RuleFindings& found) {
 }
 
 void balancer_annotation(const FieldEdit& edit, RuleFindings& found) {
-  found.add_if(edit.field.find(".prometheus.io/") == std::string::npos);
+  found.add_if(!edit.field.contains(".prometheus.io/"));
 }
 
 /// Each type of Service also has the addresses of the types before it.
@@ -117,7 +117,7 @@ doc::Tree fields_of(SetSpec spec) {
 /// Paths in a heterogeneous part start with its name, as they do for --set.
 std::string block_path(const SetSpec& spec) {
   if (spec.group) return spec.path + ".spec";
-  const bool is_part = spec.name != kDefaultSet && spec.path.find('[') == std::string::npos;
+  const bool is_part = spec.name != kDefaultSet && !spec.path.contains('[');
   return is_part ? spec.name + "." + spec.path : spec.path;
 }
 

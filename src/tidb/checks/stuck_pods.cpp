@@ -103,7 +103,7 @@ std::string unready_cause(const Input& input, const LiveSet& set, const LivePod&
     return fmt::format(
         "its node {} is not Ready. The pod is not recreated until the node returns or is deleted",
         pod.node);
-  if (pod.waiting_reason.find("Image") != std::string::npos)
+  if (pod.waiting_reason.contains("Image"))
     return fmt::format("an image cannot be pulled ({}). Check its name, tag and pull Secret",
                        pod.waiting_reason);
   if (pod.waiting_reason != "CrashLoopBackOff") return "";
