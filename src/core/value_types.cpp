@@ -74,8 +74,8 @@ bool has_only_certificates(std::string_view text) {
 /// A password can consist of digits, so a long number is no setting if its key says so.
 bool names_password(std::string_view path) {
   static const auto kPatterns = split(
-      "*passw* *passphrase* *pwd* *secret* *credential* *key *key].value *token *token].value *.ak "
-      "*.sk",
+      "*passw* *passphrase* *pwd* *secret* *credential* "
+      "*key *key].value *token *token].value *.ak *.sk",
       ' ');
   const std::string lower = lower_case(path);
   return std::ranges::any_of(kPatterns, [&](auto pattern) { return matches_glob(pattern, lower); });

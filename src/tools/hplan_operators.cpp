@@ -9,6 +9,7 @@
 #include "fdb/cli/run.hpp"
 #include "operators/cli/planner.hpp"
 #include "operators/cli/saved_pool.hpp"
+#include "operators/engine/disclosure.hpp"
 #include "operators/engine/procedure.hpp"
 #include "plan/changes.hpp"
 #include "plan/diff.hpp"
@@ -48,9 +49,11 @@ Result<operators::Frontend> planner_of(const plan::Plan& saved, const cli::Given
   operators::Frontend defaults(is_fdb ? fdb::kDatabase : tidb::kDatabase);
   plan::Plan recorded;
   recorded.profile = saved.profile;
-  if (const auto* options = saved.options.get<ValueMap>())
-    recorded.options =
-        filtered(*options, [](const auto& one) { return one.first != engine::kFromManifests; });
+  if (const auto* options = saved.options.get<ValueMap>()) {
+    recorded.options = filtered(*options, [](const auto& one) {
+      return one.first != engine::kFromManifests && one.first != engine::kGoalWithheld;
+    });
+  }
   if (const Status allowed = cli::check_reapplied(recorded.options, defaults.rows()); !allowed)
     return fail(allowed.error());
 

@@ -4,6 +4,7 @@
 import copy
 import json
 import pathlib
+import shutil
 import sys
 import tempfile
 import unittest
@@ -135,6 +136,17 @@ class FdbRotation(Rotation, unittest.TestCase):
         self.assertIn("--show-values", route["text"])
         self.assertEqual((route["command"], [stage["set"] for stage in route["stages"]]), ("", [[], []]))
         self.assertIn(OLD, json.loads(self.plan("--set=dataCenter=east", "--json", "--show-values").stdout)["route"]["command"])
+
+    def test_a_goal_that_repeats_the_password_is_checked_with_its_manifest(self):
+        directory = shutil.copytree(harness.ROOT / "data/fdb/orders", self.work / "orders")
+        resource = yaml.safe_load((directory / "cluster.yaml").read_text())
+        resource["spec"]["processes"] = {"general": {"volumeClaimTemplate": {"metadata": {"annotations": {"login": OLD}}}}}
+        (directory / "cluster.yaml").write_text(yaml.safe_dump(resource))
+        text = self.run_tool("hfdb", "plan", "orders", "--goal=data=40", "--save-plan=plan.json", "--write-state=applied").stdout
+        self.assertIn("--show-values", text)
+        self.assertNotIn(OLD, text + (self.work / "plan.json").read_text())
+        self.assertIn("Give the edited manifests with -f", self.hplan("check", "orders", status=1).stderr.replace("\n  ", " "))
+        self.assertIn("steps are valid", self.hplan("check", "orders", "-f", "applied/cluster.yaml").stdout)
 
 
 if __name__ == "__main__":

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/engine/disclosure.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "core/collect.hpp"
 #include "core/contains.hpp"
+#include "core/strings.hpp"
 #include "core/value_types.hpp"
 #include "doc/access.hpp"
 #include "doc/edit.hpp"
@@ -166,8 +169,9 @@ void Disclosure::apply_to_advice(plan::Plan& plan) const {
                        }));
     }
     if (plan.options.is_map()) plan.options.set(kGoalWithheld, true);
-    if (goal->text.ends_with('.')) goal->text.pop_back();
-    goal->text += std::string(kWithheldAssignments) + ".";
+    // The text of a plan shows the headline instead of the goal's own sentence.
+    for (std::string* text : {&plan.headline, &goal->text})
+      *text = fmt::format("{}{}.", trimmed(*text, ".:"), kWithheldAssignments);
     goal->set.clear();
   }
 }

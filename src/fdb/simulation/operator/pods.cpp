@@ -425,8 +425,7 @@ void compare_texts(Changes& changes, plan::Change whole, const std::string& pref
 std::optional<std::string> field_of_values(const plan::Change& change) {
   using Kind = plan::ChangeKind;
   static const auto kOwnArguments = split(
-      "cluster_file datadir listen_address locality_data_hall locality_dcid "
-      "locality_dns_name "
+      "cluster_file datadir listen_address locality_data_hall locality_dcid locality_dns_name "
       "locality_instance_id locality_machineid locality_process_id locality_zoneid logdir loggroup "
       "public_address seed_cluster_file",
       ' ');
