@@ -119,6 +119,7 @@ class PluginRun {
     const bool is_table = has_table();
 
     std::vector<Result<ClusterResult>> results;
+    results.reserve(captures_.size());
     for (Capture& capture : captures_) results.push_back(result_of(capture));
     if (!options_.is_offline) share_capacity(results);
     for (std::size_t i = 0; i < results.size(); ++i) {

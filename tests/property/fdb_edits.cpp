@@ -118,7 +118,7 @@ Loaded load_some(const StateFiles& files, Random& random, std::string& inputs) {
 
 }  // namespace
 
-int main(int argc, char** argv) {
+int main(int argc, char** argv) try {
   // Loading a cluster costs more than planning, so each one gets several edits.
   constexpr std::uint64_t kEditsPerCluster = 50;
   const std::uint64_t clusters = argc > 1 ? std::strtoull(argv[1], nullptr, 10) : 10;
@@ -173,4 +173,7 @@ int main(int argc, char** argv) {
   fmt::print("{} edits planned, {} rejected as invalid, {} internal errors\n", planned, rejected,
              broken);
   return broken == 0 && planned > 0 ? 0 : 1;
+} catch (const std::exception& error) {
+  std::puts(error.what());
+  return 1;
 }

@@ -143,6 +143,7 @@ std::string failure_lines(const World& now, const Simulation& rest) {
 std::string class_table(const Analysis& analysis) {
   using Align = TextTable::Align;
   std::vector<std::vector<std::string>> rows;
+  rows.reserve(analysis.classes.size());
   for (const ClassHealth& row : analysis.classes) {
     rows.push_back({std::string(name(row.process_class)), std::to_string(row.wanted),
                     std::to_string(row.groups), std::to_string(row.unhealthy),

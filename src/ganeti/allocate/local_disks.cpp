@@ -60,7 +60,8 @@ class LocalDiskPacker {
       targets = mapped(ranked, [](const auto& entry) { return entry.second; });
     }
     if (!targets.empty())
-      std::rotate(targets.begin(), targets.begin() + std::ptrdiff_t(variant_ % targets.size()),
+      std::rotate(targets.begin(),
+                  targets.begin() + static_cast<std::ptrdiff_t>(variant_ % targets.size()),
                   targets.end());
     for (const bool is_forced : {false, true}) {
       const Faults next{faults.first, faults.second + (is_forced ? 1 : 0)};

@@ -35,6 +35,8 @@ struct Conflict {
   std::vector<InstanceId> instances;  ///< primaries of the node with the tag, in index order
 };
 
+namespace {
+
 struct Advice {
   std::vector<std::string> commands{};
   std::vector<std::string> reasons{};  ///< for the commands that only make room
@@ -86,8 +88,6 @@ class Parting {
 };
 
 // Primaries with one exclusion tag on one node: who they are, and what keeps them together.
-
-namespace {
 
 std::vector<Conflict> conflicts_on(const Patient& patient, NodeId node) {
   std::vector<Conflict> conflicts;

@@ -42,7 +42,7 @@ Obstacles obstacles_of(const Cluster& cluster, const State& state, const Balance
   if (is_mirrored && !options.disk_moves)
     list.push_back("only failovers and migrations are tried (--no-disk-moves)");
   if (is_mirrored && instance.is_unit_unknown && !cluster.has_storage)
-    list.push_back("its disks are not copied, because their volume group is not checked");
+    list.emplace_back("its disks are not copied, because their volume group is not checked");
   if (!options.instance_moves)
     list.push_back("its primary node cannot change (--no-instance-moves)");
   if (is_mirrored && options.restricted_migration)

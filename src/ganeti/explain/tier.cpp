@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <charconv>
 #include <functional>
+#include <memory>
 #include <set>
 #include <utility>
 
@@ -358,8 +359,9 @@ Status read_selectors(const Cluster& cluster, std::string_view& text, TierReques
     if (is_disk ? request.disk.has_value() : !request.from.empty())
       return fail("disk= and from= can each be given only once");
     if (is_disk) {
-      const char* const end = value.data() + value.size();
-      const auto read = std::from_chars(value.data(), end, request.disk.emplace());
+      const char* const end = std::to_address(value.end());
+      const auto read =
+          std::from_chars(std::to_address(value.begin()), end, request.disk.emplace());
       if (read.ec != std::errc() || read.ptr != end)
         return fail(quoted(part) + ": expected the number of a disk, counted from 0");
     } else if (request.from = units_called(cluster, value); request.from.empty()) {

@@ -20,13 +20,13 @@
 
 namespace ballast::ganeti {
 
+namespace {
+
 /// A way that puts as much right, or all, with fewer steps or less data where one is found within
 /// `work`: each step, the steps off each node, and at last all of them are taken out and sought
 /// anew.
 MoveSequence shortened(const MendTask& task, const State& start, MoveSequence way,
                        std::int64_t work);
-
-namespace {
 
 constexpr double kRounding = 1e-9;
 
@@ -379,14 +379,10 @@ class WayShortener {
   Allowance reached_;
 };
 
-}  // namespace
-
 MoveSequence shortened(const MendTask& task, const State& start, MoveSequence way,
                        std::int64_t work) {
   return WayShortener(task, start, std::move(way)).run(work);
 }
-
-namespace {
 
 /// Repairs rank by rank. A beam search then looks for a way that serves all ranks at once.
 class GoalRepair {

@@ -40,6 +40,7 @@ std::string without_namespace(std::string headline, const plan::Plan& stage) {
 /// `verdict` is empty if that of the procedure says the same.
 std::vector<RemarkLine> stage_lines(const Summary& summary, std::string_view verdict) {
   std::vector<RemarkLine> lines;
+  lines.reserve(summary.changes.size());
   for (const std::string& change : summary.changes) lines.push_back({change});
 
   // The procedure says once what can be undone and which capacity it needs.

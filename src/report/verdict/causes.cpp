@@ -88,6 +88,7 @@ std::vector<std::string> cause_values(const plan::Plan& plan, const plan::Blocke
 
 std::vector<RemarkLine> goal_lines(const plan::GoalEdit& goal) {
   std::vector<RemarkLine> lines;
+  lines.reserve(goal.set.size());
   for (const std::string& set : goal.set) lines.push_back({"--set " + shell_word(set), true});
   if (!goal.set.empty() && !goal.commands.empty())
     lines.push_back({"When the operator has finished, run:"});

@@ -33,6 +33,7 @@ std::vector<engine::EditedObject> edited_objects(const Loaded& loaded) {
     return value_at(manifest_of(doc::Tree::map({{"spec", value_at(*object, {"spec"})}})), {"spec"});
   };
   std::vector<engine::EditedObject> objects;
+  objects.reserve(desired.objects.size());
   for (const doc::Tree& object : desired.objects)
     objects.push_back({path_prefix(object, loaded.desired), spec_of(counterpart(current, object)),
                        manifest_of(object)});

@@ -107,6 +107,7 @@ class WriteCheck {
   bool commits(std::size_t stopped) {
     if (layouts_.empty()) add_layouts();
     std::vector<bool> is_out;
+    is_out.reserve(changes_.stores.size());
     for (std::size_t i = 0; i < changes_.stores.size(); ++i)
       is_out.push_back(i == stopped || rejecting_.contains(i) || failed_.contains(pod_of(i)));
     return std::ranges::all_of(layouts_, [&](const ReplicaLayout& layout) {
