@@ -119,7 +119,7 @@ int main(int argc, char** argv) try {
   const std::string problems = wrong_set_at_limit(shared) + wrong_tiers_at_limit(shared);
   fmt::print("{} rescues agree, {} of them screened\n{}", tally.rescues, tally.screened, problems);
   return tally.screened > 0 && problems.empty() ? 0 : 1;
-} catch (const ganeti::ReferenceDies&) {
+} catch (const ganeti::alloc::ReferenceDies&) {
   std::puts("a generated cluster refers to a node that it lacks");
   return 1;
 } catch (const std::exception& error) {
