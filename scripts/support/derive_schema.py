@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Prints the schema file for data/operators that follows from an operator's CRDs.
 
-Only names, types, enumerations, bounds and required fields are kept. docs/internals/adding-a-release.md describes the format.
+Only names, types, constraints and the defaults of strings are kept. docs/internals/adding-a-release.md describes the format.
 """
 import argparse
 import gc
@@ -19,13 +19,39 @@ import yaml  # type: ignore[import-untyped, unused-ignore]
 
 Node = dict[str, Any]
 PLANNED_KINDS = re.compile(r"FoundationDBCluster|TidbCluster|Cluster|\w+Group")
+LIMITS = ("minLength", "maxLength", "minItems", "maxItems", "minProperties", "maxProperties", "pattern", "x-kubernetes-list-map-keys")
+# What an error says instead of a pattern, by the start of the pattern.
+PATTERN_WORDS = {
+    r"(\d+)\.(\d+)\.(\d+)": "a version such as 7.3.69",
+    r"^(([\w-]+)-(\d+)|": "a process group ID such as storage-1",
+    r"^([\-._\/a-z0-9A-Z\*])*$": "a taint key or *",
+    r"^([\w.-]+:[\w.-]+|0)$": 'KEY:VALUE or "0"',
+    r"^[a-z0-9A-Z]([\-._a-z0-9A-Z])*": "at least 2 characters of a-z, A-Z, 0-9 and -._, with a letter or digit at both ends",
+    r"^(v)?(0|[1-9]\d*)\.": "a semantic version such as v8.5.2",
+    r"^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.": 'lower case letters, digits, "-" and "."',
+}
+
+
+def constraints(node: Node) -> Node:
+    if node.get("x-kubernetes-int-or-string"):
+        return {}
+    kept = {key: node[key] for key in LIMITS if node.get(key, 0) != 0}
+    kept |= {"x-expected": words for start, words in PATTERN_WORDS.items() if node.get("pattern", "").startswith(start)}
+    if node.get("x-kubernetes-list-type") == "set":
+        kept["x-kubernetes-list-type"] = "set"
+    if rules := node.get("x-kubernetes-validations"):
+        kept["x-kubernetes-validations"] = [{"rule": one["rule"]} for one in rules]
+    return kept
 
 
 def scalar(node: Node) -> Node:
     if node.get("x-kubernetes-int-or-string"):
         return {"x-kubernetes-int-or-string": True} | ({"format": "quantity"} if "KMGTPE" in node.get("pattern", "") else {})
     kept = {key: node[key] for key in ("type", "enum", "minimum", "maximum") if key in node}
-    return kept | ({"format": "int32"} if node.get("format") == "int32" else {})
+    # A default can complete the key of a list item, as TCP does for a port.
+    if node.get("type") == "string" and node.get("default"):
+        kept["default"] = node["default"]
+    return kept | ({"format": node["format"]} if node.get("format") in ("int32", "byte", "date-time") else {})
 
 
 class Types:
@@ -36,6 +62,8 @@ class Types:
 
     def add(self, field: str, node: Node) -> str:
         reduced = self.reduce(field, node)
+        if reduced:
+            reduced |= constraints(node)
         text = json.dumps(reduced, separators=(",", ":"))
         if text not in self.names:
             if reduced.keys() <= {"type", "format", "x-kubernetes-int-or-string"}:

@@ -22,6 +22,10 @@ import sys
 import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parent
+sys.path.insert(0, str(HERE.parent / "support"))
+import schema_files
+
+SCHEMA = schema_files.specs("fdb")["FoundationDBCluster"]
 SKIPPED = 77
 BASE = {"version": "7.3.63", "processCounts": {"storage": 3, "log": 3, "stateless": -1}}
 COMPARED = {"mark-for-removal", "add-process-group", "delete-pod", "kill-processes", "configure-database", "update-configmap",
@@ -60,10 +64,19 @@ def edited(spec, path, value):
         node.update(value)
     else:
         node[steps[-1].removesuffix("[]")] = [value] if steps[-1].endswith("[]") else value
-    pod = spec.get("processes", {}).get("general", {}).get("podTemplate", {}).get("spec")
-    if pod is not None:
-        pod.setdefault("containers", [])
-    return spec
+    return completed(spec, SCHEMA)
+
+
+def completed(value, schema):
+    """`value` with the fields that the CRD requires, which the operator's mock did without."""
+    if value is None:
+        value = {"object": {}, "array": [], "string": "xy"}.get(schema.get("type"), 1)
+    if isinstance(value, list):
+        return [completed(item, schema["items"]) for item in value]
+    if not isinstance(value, dict):
+        return value
+    value = dict.fromkeys(schema.get("required", [])) | value
+    return {key: completed(inner, schema.get("additionalProperties") or schema["properties"][key]) for key, inner in value.items()}
 
 
 def plan_of(binary, folder, before, after):
@@ -101,11 +114,13 @@ def classify(plan, recorded):
     return "planned" if is_same_end and actions == words & COMPARED else None
 
 
-def is_listed(plan, path):
+def is_listed(plan, path, value):
     """Whether the differences have the field, or the value that it is part of. One without an effect must say why."""
     keys = [key.removesuffix("[]") for key in path.split(".") if key != "*"]
     for one in plan["differences"]:
-        listed = re.sub(r"\[[^]]*\]", "", one["path"]).removeprefix("spec.").replace("processes.general", "processes").split(".")
+        # The name of a new list item appears in the paths of its other fields.
+        own = one["path"].replace(f"{keys[-2]}[{value}].", f"{keys[-2]}.name.") if path.endswith("[].name") else one["path"]
+        listed = re.sub(r"\[[^]]*\]", "", own).removeprefix("spec.").replace("processes.general", "processes").split(".")
         if listed[:len(keys)] == keys[:len(listed)] and (one["coverage"] != "no-effect" or one["reason"]):
             return True
     return False
@@ -146,7 +161,7 @@ def main():
                     found = "rejected by the database" if [block["code"] for block in plan["blocked"]] == ["configure-refused"] else None
                 else:
                     found = classify(plan, recorded)
-                if plan is not None and not is_listed(plan, path):
+                if plan is not None and not is_listed(plan, path, value):
                     counts["wrong"] += 1
                     print(f"{path} = {json.dumps(value)} ({image}): not among {[one['path'] for one in plan['differences']]}", flush=True)
                 counts[found or "wrong"] += 1

@@ -58,10 +58,10 @@ def load_schemas():
 def sample(name, schema, depth=0):
     """A value that is not the default."""
     kind = schema.get("type")
-    if name in VALUES and "properties" not in schema:
-        return VALUES[name]
     if "enum" in schema:
         return schema["enum"][-1]
+    if name in VALUES and "properties" not in schema:
+        return VALUES[name]
     if kind == "array":
         return [sample(name, schema["items"], depth)]
     if "properties" in schema:
@@ -94,8 +94,11 @@ def field_edits(schemas):
         fields += [(["template", half, key], schema) for half in template for key, schema in template[half]["properties"].items()]
         for path, schema in fields:
             value = sample(path[-1], schema)
+            volumes = objects[-1]["spec"]["template"]["spec"].get("volumes", [])
             if path[-1] == "volumes":
-                value += objects[-1]["spec"]["template"]["spec"].get("volumes", [])
+                value += volumes
+            if path[-1] == "overlay":  # The CRD allows only the names of volumes here.
+                value["volumeClaims"] = [value["volumeClaims"][0] | {"name": one["name"]} for one in volumes]
             yield objects, [len(objects) - 1, "spec", *path], value
 
 

@@ -3,7 +3,6 @@
 #include "fdb/backend/crd.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -109,120 +108,6 @@ namespace {
 
 using doc::Tree;
 
-// Each of these returns what the CRD expects, or an empty string if it accepts the text.
-
-std::string one_of_words(std::string_view text, const std::vector<std::string_view>& words) {
-  if (contains(words, text)) return {};
-  return fmt::format("one of {}{}", fmt::join(words, ", "), did_you_mean(text, words));
-}
-
-std::string expect_engine(std::string_view text) {
-  return one_of_words(text,
-                      {"ssd", "ssd-1", "ssd-2", "memory", "memory-1", "memory-2",
-                       "ssd-redwood-1-experimental", "ssd-redwood-1", "ssd-rocksdb-experimental",
-                       "ssd-rocksdb-v1", "ssd-sharded-rocksdb", "memory-radixtree-beta", "custom"});
-}
-
-std::string expect_wiggle_engine(std::string_view text) {
-  return text.empty() || text == "none" ? std::string() : expect_engine(text);
-}
-
-std::string expect_migration_type(std::string_view text) {
-  return text.empty() ? std::string() : one_of_words(text, {"disabled", "aggressive", "gradual"});
-}
-
-std::string expect_locality(std::string_view text) {
-  const auto colon = text.find(':');
-  const bool is_pair = colon != std::string_view::npos && colon > 0 && colon + 1 < text.size() &&
-                       consists_of(text.substr(0, colon), "_.-") &&
-                       consists_of(text.substr(colon + 1), "_.-");
-  return is_pair || text == "0" ? "" : "KEY:VALUE or \"0\"";
-}
-
-std::string expect_prefix(std::string_view text) {
-  const bool is_valid = text.size() >= 2 && consists_of(text, "-._") &&
-                        consists_of(std::string{text.front(), text.back()}, "");
-  return is_valid ? ""
-                  : "at least 2 characters of a-z, A-Z, 0-9 and -._, with a letter or digit at "
-                    "both ends";
-}
-
-std::string expect_group_id(std::string_view text) {
-  const auto last = text.find_last_not_of("0123456789");
-  const bool is_id = last != std::string_view::npos && last > 0 && last + 1 < text.size() &&
-                     text[last] == '-' && consists_of(text, "_-");
-  return is_id || text == "*" ? "" : "a process group ID such as storage-1";
-}
-
-std::string expect_taint_key(std::string_view text) {
-  return consists_of(text, "-._/*") ? "" : "a taint key or *";
-}
-
-std::string expect_text(std::string_view text) {
-  return text.empty() ? "at least 1 character" : "";
-}
-
-std::string expect_positive(std::string_view text) {
-  return whole_number(text).value_or(1) < 1 ? "at least 1" : "";
-}
-
-std::string expect_flag(std::string_view text) {
-  return text == "0" || text == "1" ? "" : "0 or 1";
-}
-
-std::string expect_number(std::string_view text) {
-  return whole_number(text) ? "" : "a whole number";
-}
-
-struct FieldLimit {
-  std::string_view path;  ///< below spec; * is any key, and a list stands for each of its items
-  std::size_t most_items = 0;   ///< 0: no limit
-  std::size_t most_length = 0;  ///< 0: no limit
-  std::string (*expect)(std::string_view) = nullptr;
-};
-
-// Enumerations and ranges that read_spec checks are not repeated here.
-constexpr auto kCrdLimits = std::to_array<FieldLimit>({
-    {"automationOptions.ignoreLogGroupsForUpgrade", 10, 256},
-    {"automationOptions.ignorePendingPodsDuration", 0, 0, expect_number},
-    {"automationOptions.replacements.taintReplacementOptions", 32},
-    {"automationOptions.replacements.taintReplacementOptions.key", 0, 256, expect_taint_key},
-    {"buggify.blockRemoval", 1000, 63, expect_group_id},
-    {"buggify.crashLoop", 0, 63, expect_group_id},
-    {"buggify.crashLoopContainers", 8},
-    {"buggify.crashLoopContainers.containerName", 0, 253, expect_text},
-    {"buggify.crashLoopContainers.targets", 10000, 63, expect_group_id},
-    {"buggify.ignoreDuringRestart", 1000, 63, expect_group_id},
-    {"buggify.noSchedule", 0, 63, expect_group_id},
-    {"databaseConfiguration.excluded_servers", 1024},
-    {"databaseConfiguration.excluded_servers.address", 0, 48},
-    {"databaseConfiguration.excluded_servers.locality", 0, 200},
-    {"databaseConfiguration.log_spill", 0, 0, expect_number},
-    {"databaseConfiguration.log_version", 0, 0, expect_number},
-    {"databaseConfiguration.perpetual_storage_wiggle", 0, 0, expect_flag},
-    {"databaseConfiguration.perpetual_storage_wiggle_engine", 0, 0, expect_wiggle_engine},
-    {"databaseConfiguration.perpetual_storage_wiggle_locality", 0, 0, expect_locality},
-    {"databaseConfiguration.redundancy_mode", 0, 0, expect_text},
-    {"databaseConfiguration.regions.datacenters.satellite", 0, 0, expect_flag},
-    {"databaseConfiguration.regions.satellite_redundancy_mode", 0, 100},
-    {"databaseConfiguration.storage_engine", 0, 0, expect_engine},
-    {"databaseConfiguration.storage_migration_type", 0, 0, expect_migration_type},
-    {"labels.processClassLabels", 100},
-    {"labels.processGroupIDLabels", 100},
-    {"*.imageConfigs", 100},
-    {"*.imageConfigs.baseImage", 0, 200},
-    {"*.imageConfigs.tag", 0, 100},
-    {"*.imageConfigs.tagSuffix", 0, 50},
-    {"*.imageConfigs.version", 0, 20},
-    {"*.peerVerificationRules", 0, 10000},
-    {"minimumUptimeSecondsForBounce", 0, 0, expect_positive},
-    {"processGroupIDPrefix", 0, 43, expect_prefix},
-    {"processGroupsToRemove", 500, 63, expect_group_id},
-    {"processGroupsToRemoveWithoutExclusion", 500, 63, expect_group_id},
-    {"processes.*.customParameters", 100, 100},
-    {"routing.dnsDomain", 0, 253, expect_text},
-});
-
 using FieldVisitor = std::function<void(const Tree& value, const std::string& path)>;
 
 /// Visits the values that `pattern` selects below `node`. A list at the end is visited whole.
@@ -235,27 +120,6 @@ void visit_fields(const Tree& node, std::string_view pattern, const std::string&
   pattern.remove_prefix(std::min(pattern.size(), step.size() + 1));
   for (const auto& [key, value] : node.entries()) {
     if (step == "*" || step == key) visit_fields(value, pattern, path + "." + key, visit);
-  }
-}
-
-void check_limit(const FieldLimit& limit, const Tree& value, const std::string& path,
-                 operators::Diagnostics& errors) {
-  if (limit.most_items > 0 && value.items().size() > limit.most_items) {
-    errors.add("F013", path,
-               fmt::format("the list has {} items, but the CRD allows at most {}",
-                           value.items().size(), limit.most_items),
-               value.place());
-  }
-  for (const Tree& item : value.items()) check_limit(limit, item, path, errors);
-  if (!value.is_scalar()) return;
-  if (limit.most_length > 0 && value.text().size() > limit.most_length) {
-    errors.add("F013", path,
-               fmt::format("the value has {} characters, but the CRD allows at most {}",
-                           value.text().size(), limit.most_length),
-               value.place());
-  } else if (const std::string expected = limit.expect != nullptr ? limit.expect(value.text()) : "";
-             !expected.empty()) {
-    errors.add("F009", path, about_value(value.text(), "expected " + expected), value.place());
   }
 }
 
@@ -327,31 +191,11 @@ std::string spec_path_advice(operators::Schema schema, const Tree& spec, std::st
   return fmt::format("; did you mean \"{}\"?", fmt::format(fmt::runtime(meant), visible(key)));
 }
 
-void check_types(const Tree& object, const Tree& current, const operators::Schema& schema,
-                 operators::Diagnostics& errors) {
-  using operators::Violation;
-  const auto stored = current.find("status") != nullptr ? object_violations(current, schema)
-                                                        : std::vector<Violation>();
-  for (const Violation& one : object_violations(object, schema)) {
-    const bool is_stored = one.kind == Violation::Kind::Unquoted && contains(stored, one);
-    if (one.is_wrong_type() && !is_stored) errors.add("F004", one.path, one.message, one.place);
-  }
-  for (const Violation& one : fields_left_out(object, current, schema))
-    errors.add("F004", one.path, one.message, one.place);
-}
-
-void check_crd_limits(const doc::Tree& spec, const doc::Tree* stored, const ReadContext& context) {
-  for (const FieldLimit& limit : kCrdLimits) {
-    std::vector<const Tree*> unchanged;
-    if (stored != nullptr) {
-      visit_fields(*stored, limit.path, "spec",
-                   [&](const Tree& value, const std::string&) { unchanged.push_back(&value); });
-    }
-    visit_fields(spec, limit.path, "spec", [&](const Tree& value, const std::string& path) {
-      if (std::ranges::none_of(unchanged, [&](const Tree* old) { return *old == value; }))
-        check_limit(limit, value, path, *context.errors);
-    });
-  }
+std::string error_code(const operators::Violation& violation) {
+  using Kind = operators::Violation::Kind;
+  if (violation.kind == Kind::Size) return "F013";
+  if (violation.kind == Kind::Unknown) return "F018";
+  return violation.kind == Kind::Value || violation.kind == Kind::Duplicate ? "F009" : "F004";
 }
 
 void check_operator_limits(const doc::Tree& spec, const ReadContext& context) {
@@ -364,6 +208,11 @@ void check_operator_limits(const doc::Tree& spec, const ReadContext& context) {
   const auto count = [&](std::string_view key) {
     return whole_number(text_at(spec, {"databaseConfiguration", key})).value_or(0);
   };
+  if (const auto wiggle = count("perpetual_storage_wiggle"); wiggle != 0 && wiggle != 1) {
+    const Tree& value = value_at(spec, {"databaseConfiguration", "perpetual_storage_wiggle"});
+    errors.add("F009", "spec.databaseConfiguration.perpetual_storage_wiggle",
+               about_value(value.text(), "expected 0 or 1"), value.place());
+  }
   if (count("proxies") == 1 && count("commit_proxies") <= 0 && count("grv_proxies") <= 0 &&
       parse_version(text_at(spec, {"version"})) >= Version{7, 0, 0}) {
     errors.add(
@@ -389,11 +238,11 @@ void check_operator_limits(const doc::Tree& spec, const ReadContext& context) {
       });
 }
 
-std::vector<std::pair<std::string, Place>> pod_specs_without_containers(const doc::Tree& spec) {
-  std::vector<std::pair<std::string, Place>> found;
+std::vector<std::string> pod_specs_without_containers(const doc::Tree& spec) {
+  std::vector<std::string> found;
   visit_fields(spec, "processes.*.podTemplate.spec", "spec",
                [&](const Tree& pod, const std::string& path) {
-                 if (value_at(pod, {"containers"}).is_null()) found.emplace_back(path, pod.place());
+                 if (value_at(pod, {"containers"}).is_null()) found.push_back(path);
                });
   return found;
 }

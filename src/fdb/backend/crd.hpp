@@ -7,6 +7,7 @@
 #include "fdb/model/cluster.hpp"
 #include "operators/input/crds.hpp"
 #include "operators/input/schema.hpp"
+#include "operators/input/validation.hpp"
 
 namespace ballast::fdb {
 
@@ -33,15 +34,7 @@ Status assign_field(doc::Tree& spec, const operators::Schema& schema,
 /// If a --set starts with an older name, adds the notes that this name gets in a manifest.
 void note_old_name(const std::string& assignment, const ReadContext& context);
 
-/// Reports each value of the wrong type in the metadata and the spec, and each required field that
-/// a list from --set lacks. A number or a boolean instead of a string is accepted if `current` has
-/// a status and has it too, because earlier releases wrote such state directories.
-void check_types(const doc::Tree& object, const doc::Tree& current, const operators::Schema& schema,
-                 operators::Diagnostics& errors);
-
-/// Reports values that the API server rejects. Like the API server, this accepts an invalid value
-/// that `stored` has already. `stored` is null for a new object.
-void check_crd_limits(const doc::Tree& spec, const doc::Tree* stored, const ReadContext& context);
+std::string error_code(const operators::Violation& violation);
 
 /// Reports values that the API server accepts, but that crash the operator or keep it from ever
 /// finishing.
@@ -67,7 +60,7 @@ std::string parameter_name(std::string_view parameter);
 /// Whether the operator reserves this parameter name for fdbmonitor.
 bool is_monitor_option(std::string_view name);
 
-/// The pod specs that lack `containers`, which the CRD requires, with their paths.
-std::vector<std::pair<std::string, Place>> pod_specs_without_containers(const doc::Tree& spec);
+/// The paths of the pod specs that lack `containers`, which the CRD requires.
+std::vector<std::string> pod_specs_without_containers(const doc::Tree& spec);
 
 }  // namespace ballast::fdb

@@ -32,6 +32,7 @@ namespace {
 using doc::Tree;
 using operators::InputSet;
 using operators::Source;
+using operators::Violation;
 
 /// The part of a spec or a patch that also applies to the peers, as a merge patch.
 Tree database_wide_part(const Tree& spec) {
@@ -392,7 +393,7 @@ class Loader {
     cluster.spec = read_own_spec(*object.find("spec"), context, operators_.running);
     read_status(object.find("status"), cluster, context_);
     // The readers have better messages for the fields that they know, so they go first.
-    if (errors_.empty()) check_stored_types(object, object, errors_);
+    if (errors_.empty()) add_unless_stored(wrong_types(object), errors_);
     result_.current_spec = *object.find("spec");
     result_.desired_spec = result_.current_spec;
     result_.desired_generation = cluster.generation;
@@ -403,7 +404,8 @@ class Loader {
     Diagnostics found;
     const ReadContext quiet{&found, nullptr, nullptr, kReadCodes};
     read_own_spec(*object.find("spec"), quiet, operators_.running);
-    check_types(object, object, schema(), found);
+    for (const Diagnostic& error : wrong_types(object).sorted())
+      found.add(error.code, error.path, error.message, error.place);
     if (found.empty()) return;
     const std::vector<Diagnostic> errors = found.sorted();
     resolve_aliases(manifest, quiet);
@@ -524,8 +526,10 @@ class Loader {
     Cluster& cluster = result_.snapshot;
     result_.desired = cluster.spec;
     if (!has_desired() && request_.sets.empty() && operators_.planned == operators_.running) {
-      const bool is_stored = cluster.given.status || !cluster.uid.empty();
-      check_limits(result_.current_spec, is_stored ? &result_.current_spec : nullptr, context_);
+      // A manifest that no API server has stored describes a new object.
+      if (!cluster.given.status && cluster.uid.empty())
+        check_against_crd(object, Tree(), object, errors_);
+      check_limits(result_.current_spec, context_);
       return;
     }
     result_.has_wish = true;
@@ -535,7 +539,8 @@ class Loader {
       if (!wish) return;
       spec = std::move(*wish);
     }
-    Tree holder = Tree::map({{"spec", std::move(spec)}});
+    const Tree written = desired_object(object, std::move(spec));
+    Tree holder = written;
     for (const std::string& assignment : request_.sets) apply(holder, assignment);
     if (!errors_.empty()) return;
     Diagnostics found;
@@ -544,40 +549,86 @@ class Loader {
     const ReadContext context{&found, &notes, &unknown, kReadCodes};
     result_.desired_spec = *holder.find("spec");
     result_.desired = read_own_spec(result_.desired_spec, context, operators_.planned);
-    if (found.empty()) check_limits(result_.desired_spec, &result_.current_spec, context);
+    std::vector<Violation> unknown_paths;
+    if (found.empty()) {
+      unknown_paths =
+          check_against_crd(holder, is_new_ ? doc::or_null(nullptr) : object, written, found);
+      check_limits(result_.desired_spec, context);
+    }
     if (found.empty()) check_id_label(found);
-    if (found.empty()) check_stored_types(holder, object, found);
     for (const Diagnostic& error : found.sorted()) blame(error);
     for (const UnknownKey& key : unknown) {
       if (!contains(unknown_, key.path, &UnknownKey::path)) refuse_path(key);
     }
-    if (errors_.empty()) check_template_paths();
+    if (errors_.empty()) check_template_paths(unknown_paths);
     for (CodedText& note : notes) {
       if (!contains(cluster.notes, note.text, &CodedText::text))
         cluster.notes.push_back(std::move(note));
     }
   }
 
+  /// The object that is sent to the API server, with `spec` and without a status.
+  Tree desired_object(const Tree& current, Tree spec) {
+    Tree object = Tree::map({{"spec", std::move(spec)}});
+    const auto add_keys = [&](const Tree& from) {
+      for (const auto& [key, value] : from.entries()) {
+        if (key != "status" && object.find(key) == nullptr) object.set(key, value);
+      }
+    };
+    add_keys(applied_ ? *applied_ : current);
+    // A misplaced key of a patch must reach the validation.
+    if (has_desired() && desired_objects().size() == 1) {
+      const Tree& patch = desired_objects().front();
+      if (patch.find("kind") == nullptr && patch.find("spec") != nullptr) add_keys(patch);
+    }
+    return object;
+  }
+
+  /// No CRD describes the specs of these two.
+  [[nodiscard]] bool lacks_crd() const { return result_.snapshot.is_v1beta1 || options_.is_seed(); }
+
   /// Only the desired spec is checked, so that the edit that fixes a bad value can be planned.
-  void check_limits(const Tree& spec, const Tree* stored, const ReadContext& context) {
-    if (result_.snapshot.is_v1beta1 || options_.is_seed()) return;
-    check_crd_limits(spec, stored, context);
-    check_operator_limits(spec, context);
-    const auto accepted = pod_specs_without_containers(or_null(stored));
-    for (const auto& [path, place] : pod_specs_without_containers(spec)) {
-      if (contains(accepted, path, &std::pair<std::string, Place>::first)) continue;
-      // --set and patches are shorthand for an edit, so they only get a reminder.
-      if (stored == nullptr || (has_desired_manifest_ && set_behind(path) == nullptr)) {
-        context.errors->add("F004", path + ".containers",
-                            "the CRD requires this field; write containers: []", place);
+  void check_limits(const Tree& spec, const ReadContext& context) const {
+    if (!lacks_crd()) check_operator_limits(spec, context);
+  }
+
+  /// `written` is `object` before --set. Returns the unknown keys instead of reporting them.
+  std::vector<Violation> check_against_crd(const Tree& object, const Tree& known,
+                                           const Tree& written, Diagnostics& errors) {
+    using Kind = Violation::Kind;
+    const operators::PlannedObject planned{
+        .object = object,
+        .known = known,
+        .accepted = inputs_.is_accepted || lacks_crd() ? &written : nullptr,
+        .is_stored = known.find("status") != nullptr};
+    Diagnostics found;
+    std::vector<Violation> unknown;
+    for (const Violation& one : input_errors(planned, schema(), crd())) {
+      if (lacks_crd() && (one.kind == Kind::Value || one.kind == Kind::Size)) continue;
+      if (one.kind == Kind::Unknown) {
+        unknown.push_back(one);
+      } else if (one.kind == Kind::Missing && one.path.ends_with("podTemplate.spec.containers")) {
+        require_containers(one, found);
       } else {
-        result_.snapshot.notes.push_back(
-            {"containers-required",
-             fmt::format(
-                 "The CRD requires {}.containers. Add \"containers: []\" when you apply this edit.",
-                 path)});
+        found.add(error_code(one), one.path, one.message, one.place);
       }
     }
+    add_unless_stored(found, errors);
+    return unknown;
+  }
+
+  void require_containers(const Violation& missing, Diagnostics& errors) {
+    if (lacks_crd()) return;
+    // --set and patches are shorthand for an edit, so they only get a reminder.
+    const bool is_whole = !result_.has_wish || is_new_ || has_desired_manifest_;
+    if (is_whole && set_behind(missing.path.substr(0, missing.path.rfind('.'))) == nullptr) {
+      errors.add("F004", missing.path, missing.message + "; write containers: []", missing.place);
+      return;
+    }
+    result_.snapshot.notes.push_back(
+        {"containers-required",
+         fmt::format("The CRD requires {}. Add \"containers: []\" when you apply this edit.",
+                     missing.path)});
   }
 
   /// The operator reads each pod's process group ID from the first label, and crashes on a pod that
@@ -600,14 +651,10 @@ class Loader {
   }
 
   /// The readers keep the inner parts of the Kubernetes templates without looking at their keys.
-  void check_template_paths() {
-    for (const auto& one : violations(result_.desired_spec, schema(), "spec")) {
-      const bool is_in_template =
-          one.path.find("Template.") != std::string::npos || is_within(one.path, "spec.configMap");
-      if (!is_in_template || one.place != Place() ||
-          one.kind == operators::Violation::Kind::Missing)
-        continue;
-      const Diagnostic error{"F018", one.path,
+  void check_template_paths(const std::vector<Violation>& unknown) {
+    for (const Violation& one : unknown) {
+      if (!one.path.contains("Template.") && !is_within(one.path, "spec.configMap")) continue;
+      const Diagnostic error{error_code(one), one.path,
                              message_with_advice(one, schema(), result_.desired_spec)};
       if (!accept_stored(error)) blame(error);
     }
@@ -625,10 +672,13 @@ class Loader {
     }
   }
 
-  void check_stored_types(const Tree& object, const Tree& current, Diagnostics& errors) {
+  Diagnostics wrong_types(const Tree& object) {
+    const operators::PlannedObject unchanged{
+        .object = object, .known = object, .is_stored = object.find("status") != nullptr};
     Diagnostics found;
-    check_types(object, current, schema(), found);
-    add_unless_stored(found, errors);
+    for (const Violation& one : input_errors(unchanged, schema(), crd()))
+      found.add(error_code(one), one.path, one.message, one.place);
+    return found;
   }
 
   void resolve_stored_aliases(Tree& object) {
@@ -694,8 +744,6 @@ class Loader {
         return std::nullopt;
       }
       object = std::move(*applied);
-      check_stored_types(Tree::map({{"metadata", value_at(*object, {"metadata"})}}), live_,
-                         errors_);
       resolve_stored_aliases(*object);
       // Helm and server-side apply keep a default that the manifest never had.
       if (stores_split_image() && text_at(current, {"imageType"}) == "split" &&

@@ -17,7 +17,7 @@ namespace {
 doc::Tree with_containers(doc::Tree spec) {
   const auto incomplete = pod_specs_without_containers(spec);
   doc::Tree holder = doc::Tree::map({{"spec", std::move(spec)}});
-  for (const auto& [path, place] : incomplete)
+  for (const std::string& path : incomplete)
     static_cast<void>(doc::set_path(holder, path + ".containers=[]"));
   return std::move(*holder.find("spec"));
 }

@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "core/collect.hpp"
@@ -16,14 +15,6 @@
 
 namespace ballast::kubectl {
 namespace {
-
-constexpr auto kObjectKeys =
-    std::to_array<std::string_view>({"apiVersion", "kind", "metadata", "spec", "status"});
-
-constexpr auto kMetadataKeys = std::to_array<std::string_view>(
-    {"annotations", "creationTimestamp", "deletionGracePeriodSeconds", "deletionTimestamp",
-     "finalizers", "generateName", "generation", "labels", "managedFields", "name", "namespace",
-     "ownerReferences", "resourceVersion", "selfLink", "uid"});
 
 struct MeantType {
   const ClusterKind* cluster = nullptr;
@@ -95,32 +86,14 @@ std::optional<Error> identity_error(const doc::Tree& object) {
 
 namespace {
 
-/// All violations except the unknown fields of the spec.
-std::vector<operators::Violation> other_violations(const operators::Crd& crd,
-                                                   const doc::Tree& object) {
-  using Kind = operators::Violation::Kind;
-  if (object.is_null()) return {};
-  auto found = operators::object_violations(object, *crd.spec);
-  std::erase_if(found, [](const operators::Violation& one) { return one.kind == Kind::Unknown; });
-  const auto check_keys = [&](const doc::Tree& map, const std::string& prefix,
-                              std::span<const std::string_view> known) {
-    for (const auto& [key, value] : map.entries()) {
-      if (!contains(known, key))
-        found.push_back({Kind::Unknown, prefix + key,
-                         "there is no such field" + did_you_mean(key, known), value.key_place()});
-    }
-  };
-  check_keys(object, "", kObjectKeys);
-  check_keys(doc::value_at(object, {"metadata"}), "metadata.", kMetadataKeys);
+std::optional<operators::Violation> wrong_version(const doc::Tree& object) {
   const ClusterKind& kind = *cluster_kind(object);
   const doc::Tree& version = doc::value_at(object, {"apiVersion"});
-  if (version.text().substr(kind.group.size() + 1) != kind.version) {
-    found.push_back(
-        {Kind::Value, "apiVersion",
-         fmt::format("expected {}/{}, found {}", kind.group, kind.version, quoted(version.text())),
-         version.place()});
-  }
-  return found;
+  if (version.text().substr(kind.group.size() + 1) == kind.version) return std::nullopt;
+  return operators::Violation{
+      operators::Violation::Kind::Value, "apiVersion",
+      fmt::format("expected {}/{}, found {}", kind.group, kind.version, quoted(version.text())),
+      version.place()};
 }
 
 /// Moves the fields of a FoundationDBCluster of v1beta1 to where hfdb checks them. Returns false
@@ -139,10 +112,16 @@ std::vector<operators::Violation> new_violations(const operators::Crd& crd, doc:
                                                  doc::Tree object) {
   std::vector<operators::Violation> found;
   convert_v1beta1(known);
-  if (!convert_v1beta1(object)) found = other_violations(crd, object);
-  std::erase_if(found, [old = other_violations(crd, known)](const operators::Violation& one) {
-    return contains(old, one);
-  });
+  if (!convert_v1beta1(object)) {
+    found = operators::rejections(object, known, *crd.spec, crd);
+    // rejected_fields() has better advice for the unknown fields of the spec.
+    std::erase_if(found, [](const operators::Violation& one) {
+      return one.kind == operators::Violation::Kind::Unknown || one.is_unchanged;
+    });
+    const auto version = wrong_version(object);
+    if (version && text_at(known, {"apiVersion"}) != text_at(object, {"apiVersion"}))
+      found.push_back(*version);
+  }
   for (const operators::UnknownField& field : crd.rejected_fields(
            doc::value_at(known, {"spec"}), doc::value_at(object, {"spec"}), "spec")) {
     found.push_back({operators::Violation::Kind::Unknown, field.path,

@@ -12,7 +12,7 @@
 #include "kubectl/client.hpp"
 #include "kubectl/options.hpp"
 #include "kubectl/read/user_crds.hpp"
-#include "operators/input/schema.hpp"
+#include "operators/input/validation.hpp"
 #include "repository/repository.hpp"
 
 namespace ballast::kubectl {

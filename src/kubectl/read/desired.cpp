@@ -271,12 +271,17 @@ class DesiredReader {
       const auto added = new_violations(crd, *manifest.previous, manifest.object);
       std::erase_if(found, [&](const operators::Violation& one) { return !contains(added, one); });
     }
-    const bool is_merged = edit.live != nullptr && !options_.is_offline;
+    if (edit.live != nullptr && !options_.is_offline) {
+      // The live object may keep a required field that the manifest omits.
+      const auto merged = new_violations(crd, *edit.live, doc::merged(*edit.live, manifest.object));
+      std::erase_if(found, [&](const operators::Violation& one) {
+        return one.kind == operators::Violation::Kind::Missing && !contains(merged, one);
+      });
+    }
     std::erase_if(found, [&](const operators::Violation& one) {
       return one.is_wrong_type() ||
              (options_.compares() &&
-              repo::has_placeholder(one.message + one.value.for_parsing().value())) ||
-             (is_merged && one.kind == operators::Violation::Kind::Missing);
+              repo::has_placeholder(one.message + one.value.for_parsing().value()));
     });
     if (found.empty()) return {};
     const std::string waiver =

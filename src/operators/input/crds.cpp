@@ -51,13 +51,9 @@ class SchemaStore {
     }
     const std::string type = node.value("type", "");
     if (type.empty() || node.value("x-kubernetes-preserve-unknown-fields", false)) return keep({});
-    if (type == "object") return read_object(node);
-    if (type == "array") return keep({.type = Type::List, .element = read(node.at("items"))});
-    if (type == "integer") return read_integer(node);
-    if (type == "string") return read_string(node);
-    if (type == "boolean") return keep({Type::Boolean});
-    if (type == "number") return keep({Type::Number});
-    throw std::invalid_argument("unknown type " + ballast::quoted(type));
+    Schema* schema = read_type(type, node);
+    schema->constraints = read_constraints(node);
+    return schema;
   }
 
   /// If the types differ, `base` wins, because the planners' readers depend on it.
@@ -67,6 +63,7 @@ class SchemaStore {
     const Schema*& known = merged_[{base, added}];
     if (known != nullptr) return known;
     Schema both = *base;
+    both.constraints = added->constraints;
     if (added->element != nullptr && base->element != nullptr)
       both.element = merged(base->element, added->element);
     for (Schema::Field field : added->fields) {
@@ -77,7 +74,38 @@ class SchemaStore {
   }
 
  private:
-  const Schema* keep(Schema schema) { return &schemas_.emplace_back(std::move(schema)); }
+  Schema* keep(Schema schema) { return &schemas_.emplace_back(std::move(schema)); }
+
+  Schema* read_type(const std::string& type, const Json& node) {
+    using Type = Schema::Type;
+    if (type == "object") return read_object(node);
+    if (type == "array") return keep({.type = Type::List, .element = read(node.at("items"))});
+    if (type == "integer") return read_integer(node);
+    if (type == "string") return read_string(node);
+    if (type == "boolean") return keep({Type::Boolean});
+    if (type == "number") return keep({Type::Number});
+    throw std::invalid_argument("unknown type " + ballast::quoted(type));
+  }
+
+  Constraints read_constraints(const Json& node) {
+    Constraints found;
+    for (const auto& [key, value] : node.get_ref<const Json::object_t&>()) {
+      if (key == "minLength" || key == "minItems" || key == "minProperties")
+        value.get_to(found.least_size);
+      if (key == "maxLength" || key == "maxItems" || key == "maxProperties")
+        value.get_to(found.most_size);
+      if (key == "pattern") value.get_to(found.pattern);
+      if (key == "x-expected") value.get_to(found.pattern_in_words);
+      if (key == "format") value.get_to(found.format);
+      if (key == "default" && value.is_string()) value.get_to(found.default_text);
+      if (key == "x-kubernetes-list-type") found.is_set = value == "set";
+      if (key == "x-kubernetes-list-map-keys") value.get_to(found.item_keys);
+      if (key == "x-keys") found.key = read(value);
+      if (key != "x-kubernetes-validations") continue;
+      for (const Json& rule : value) found.rules.push_back(rule.at("rule").get<std::string>());
+    }
+    return found;
+  }
 
   static void put(Schema& object, const Schema::Field& field) {
     Schema::Field* old = find_by(object.fields, field.name, &Schema::Field::name);
@@ -96,7 +124,7 @@ class SchemaStore {
     return schema;
   }
 
-  const Schema* read_integer(const Json& node) {
+  Schema* read_integer(const Json& node) {
     const std::int64_t most = node.value("format", "") == "int32"
                                   ? std::numeric_limits<std::int32_t>::max()
                                   : std::numeric_limits<std::int64_t>::max();
@@ -107,7 +135,7 @@ class SchemaStore {
     return keep({Schema::Type::Integer, bound("minimum", -most - 1), bound("maximum", most)});
   }
 
-  const Schema* read_string(const Json& node) {
+  Schema* read_string(const Json& node) {
     std::vector<std::string> choices;
     for (const Json& choice : node.value("enum", Json())) {
       if (!choice.is_null()) choices.push_back(choice.get<std::string>());
@@ -115,7 +143,7 @@ class SchemaStore {
     return keep({.type = Schema::Type::String, .choices = texts_.emplace_back(join(choices, "|"))});
   }
 
-  const Schema* read_object(const Json& node) {
+  Schema* read_object(const Json& node) {
     if (const auto values = node.find("additionalProperties"); values != node.end()) {
       if (!values->is_boolean()) return keep({.type = Schema::Type::Map, .element = read(*values)});
       if (values->get<bool>()) return keep({});

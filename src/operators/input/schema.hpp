@@ -3,7 +3,9 @@
 // --set.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,6 +15,23 @@
 #include "operators/input/map_reader.hpp"
 
 namespace ballast::operators {
+
+struct Schema;
+
+/// What a CRD demands of a value besides its type.
+struct Constraints {
+  /// In characters of a string, items of a list, or keys of a mapping.
+  std::size_t least_size = 0;
+  std::size_t most_size = std::numeric_limits<std::size_t>::max();
+  std::string pattern{};
+  std::string pattern_in_words{};  ///< empty for a user's CRD
+  std::string format{};
+  std::string default_text{};
+  bool is_set = false;                   ///< the items of a list are unique
+  std::vector<std::string> item_keys{};  ///< the fields that tell the items of a list apart
+  std::vector<std::string> rules{};      ///< in CEL
+  const Schema* key = nullptr;           ///< of each key of a Map
+};
 
 /// The type of a value. Pointers to the results of schema_named stay valid.
 struct Schema {
@@ -40,6 +59,7 @@ struct Schema {
   std::string_view choices = {};    ///< of a String, separated by "|"; empty if any string is valid
   const Schema* element = nullptr;  ///< of a List or a Map, and of an Object that may be a list
   std::vector<Field> fields = {};   ///< of an Object
+  Constraints constraints = {};
 
   /// The schema of the value at `key`; null if this schema has no such key.
   [[nodiscard]] const Schema* find(std::string_view key) const;
@@ -48,35 +68,6 @@ struct Schema {
 /// The schema of `spec` for a kind such as "TidbCluster", or a type of data/operators/other.json.
 /// An unknown name gives a schema that accepts anything.
 const Schema& schema_named(std::string_view name);
-
-/// A reason for the API server to reject an object.
-struct Violation {
-  enum class Kind {
-    Type,      ///< a value of the wrong type
-    Unquoted,  ///< a number or a boolean instead of a string
-    Value,     ///< out of range, or none of the choices
-    Unknown,   ///< a key that the schema lacks
-    Missing,   ///< a required key is absent
-  };
-  Kind kind = Kind::Type;
-  std::string path;
-  std::string message;
-  Place place;         ///< without a line if the value comes from --set
-  FreeText value{""};  ///< of a scalar
-
-  [[nodiscard]] bool is_wrong_type() const { return kind == Kind::Type || kind == Kind::Unquoted; }
-  /// The place does not count.
-  friend bool operator==(const Violation& a, const Violation& b) {
-    return a.path == b.path && a.message == b.message && a.value == b.value;
-  }
-};
-
-/// Null counts as absent, except in a list. `path` is the path of `value`, and may be empty.
-std::vector<Violation> violations(const doc::Tree& value, const Schema& schema,
-                                  const std::string& path);
-
-/// The same for the metadata and the spec of an object.
-std::vector<Violation> object_violations(const doc::Tree& object, const Schema& spec);
 
 /// Rewrites PATH=VALUE for doc::set_path. What follows the name of a map of strings or quantities
 /// becomes one key, and VALUE gets the type of its field. What the schema does not describe stays
@@ -110,16 +101,6 @@ Status check_assignment(const Schema& root, std::string_view assignment);
 /// another case. Fields that `spec` has are preferred. `prefix` is put before each suggested path.
 std::string path_advice(const Schema& root, const doc::Tree& spec, std::string_view path,
                         std::string_view prefix = "");
-
-/// The message of a violation that --set has caused in `spec`, with that advice if there is any.
-std::string message_with_advice(const Violation& violation, const Schema& root,
-                                const doc::Tree& spec);
-
-/// The required fields that the list items from --set lack in `object`, whose earlier state is
-/// `current`. kubectl replaces a list as a whole, so the API server rejects such an edit. A file
-/// may lack required fields, because it can be an excerpt.
-std::vector<Violation> fields_left_out(const doc::Tree& object, const doc::Tree& current,
-                                       const Schema& spec);
 
 /// Applies the corrections of `desired` to the values of `current` at which `errors` are, so that
 /// the edit that repairs a manifest can be planned. Returns an assumption for each.

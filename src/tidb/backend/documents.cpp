@@ -226,6 +226,10 @@ Documents with_patch(const Documents& current, const Documents& desired, Diagnos
     const Tree* old = object.find("metadata");
     object.set("metadata", old == nullptr ? *metadata : doc::merged(*old, *metadata));
   }
+  // A misplaced key of the patch must reach the validation.
+  for (const auto& [key, value] : desired.patch->entries()) {
+    if (!is_listed("apiVersion metadata spec status", key)) object.set(key, value);
+  }
   return result;
 }
 

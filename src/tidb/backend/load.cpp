@@ -401,8 +401,11 @@ class Loader {
   }
 
   void check_schemas(const Documents& unset) {
-    const auto check = [this](const Documents& side, Diagnostics& found) {
-      check_types(side, result_.current_documents, found);
+    const Documents none;
+    const Documents& written = request_.sets.empty() ? result_.desired_documents : unset;
+    const auto check = [&](const Documents& side, Diagnostics& found) {
+      check_against_crds(side, result_.current_documents, inputs_.is_accepted ? written : none,
+                         found);
     };
     Diagnostics found;
     check(result_.current_documents, found);

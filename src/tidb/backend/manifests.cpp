@@ -17,7 +17,7 @@
 #include "doc/edit.hpp"
 #include "kube/object.hpp"
 #include "kube/objects.hpp"
-#include "operators/input/crds.hpp"
+#include "operators/input/validation.hpp"
 #include "tidb/backend/documents.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/model/spec.hpp"
@@ -211,42 +211,23 @@ const operators::Schema& with_crd(const operators::Schema& base, const Documents
   return side.crds ? side.crds->extended(base, object) : base;
 }
 
-std::vector<operators::Violation> counterpart_violations(const Tree& object,
-                                                         const operators::Schema& schema,
-                                                         const Documents& side) {
-  return operators::object_violations(or_null(counterpart(side, object)), schema);
+operators::Crd crd_of(const Documents& side, const Tree& object) {
+  return side.crds ? side.crds->of(object) : operators::Crds().of(object);
 }
 
-/// The validation rules of a group's CRD that its schema does not express. The reader of groups
-/// checks names and the data volume, and the plan reports changes to immutable fields.
-std::vector<operators::Violation> group_rule_violations(const Tree& group) {
-  std::vector<operators::Violation> found;
-  const Tree& spec = value_at(group, {"spec", "template", "spec"});
-  const auto reject = [&](const std::string& path, const Tree& value, const char* why) {
-    found.push_back(
-        {operators::Violation::Kind::Value, "spec.template.spec." + path, why, value.place()});
-  };
-  for (const auto& [key, value] : entries_of(spec.at({"overlay", "pod", "metadata", "labels"}))) {
-    if (key.starts_with("pingcap.com/"))
-      reject("overlay.pod.metadata.labels." + key, value, "the prefix pingcap.com/ is reserved");
-  }
-  for (const auto& [key, value] : entries_of(spec.at({"server", "labels"}))) {
-    if (is_listed("host region zone", key))
-      reject("server.labels." + key, value, "the operator sets this label itself");
-  }
-  for (const Tree& claim : items_of(spec.at({"overlay", "volumeClaims"}))) {
-    if (item_named(spec.find("volumes"), text_at(claim, {"name"})) == nullptr)
-      reject("overlay.volumeClaims", claim, "each name must be the name of a volume");
-  }
-  const Tree* cluster = group.at({"spec", "cluster", "name"});
-  if (!spec.is_null() && cluster != nullptr && !kube::is_object_name(cluster->text())) {
-    found.push_back({operators::Violation::Kind::Value, "spec.cluster.name",
-                     R"(expected lower case letters, digits, "-" and ".")", cluster->place()});
-  }
-  const Tree* version = spec.find("version");
-  if (version != nullptr && std::ranges::count(version->text(), '.') < 2)
-    reject("version", *version, "expected a semantic version such as v8.5.2");
-  return found;
+/// Whether --set has copied the mapping that lacks a field from an existing object, which may be an
+/// excerpt. Such a copy keeps the position of its original.
+bool is_copied(const operators::Violation& missing, const Documents& side, const Documents& current,
+               const operators::Schema& schema) {
+  return missing.place != Place() && std::ranges::any_of(side.objects, [&](const Tree& original) {
+           return counterpart(current, original) != nullptr &&
+                  contains(rejections(original, {}, schema, crd_of(side, original)), missing.place,
+                           &operators::Violation::place);
+         });
+}
+
+bool is_stored(const Tree& object) {
+  return object.find("status") != nullptr || object.at({"metadata", "uid"}) != nullptr;
 }
 
 }  // namespace
@@ -256,32 +237,33 @@ const operators::Schema& input_schema(const Tree& object) {
   return operators::schema_named(kind == "TidbCluster" ? "ProposedTidbCluster" : kind);
 }
 
-void check_types(const Documents& side, const Documents& current, Diagnostics& errors) {
-  for (const operators::Violation& one :
-       violations(side.values, operators::schema_named("ChartValues"), "")) {
-    if (one.is_wrong_type()) errors.add("E015", one.path, one.message, one.place);
-  }
-  const Documents live = stored_objects(current);
+void check_against_crds(const Documents& side, const Documents& current, const Documents& accepted,
+                        Diagnostics& errors) {
+  using Kind = operators::Violation::Kind;
+  for (const auto& one : wrong_types(side.values, operators::schema_named("ChartValues"), ""))
+    errors.add("E015", one.path, one.message, one.place);
   for (const Tree& object : side.objects) {
     const operators::Schema& schema = with_crd(input_schema(object), side, object);
-    const auto stored = counterpart_violations(object, schema, live);
-    for (const operators::Violation& one : operators::object_violations(object, schema)) {
-      if (one.kind == operators::Violation::Kind::Unquoted && contains(stored, one)) continue;
-      if (one.is_wrong_type()) {
-        errors.add("E015", one.path, one.message, one.place);
-      } else if (one.place == Place() && one.kind != operators::Violation::Kind::Missing) {
-        errors.add("E019", one.path, message_with_advice(one, schema, value_at(object, {"spec"})));
-      }
+    const Tree& known = &side == &current ? object : or_null(counterpart(current, object));
+    const operators::PlannedObject planned{.object = object,
+                                           .known = known,
+                                           .accepted = counterpart(accepted, object),
+                                           .is_stored = is_stored(known)};
+    for (const operators::Violation& one : input_errors(planned, schema, crd_of(side, object))) {
+      // In the proposed formats, a set inherits the fields that it omits.
+      if (one.kind == Kind::Missing && is_proposal(side)) continue;
+      if (one.kind == Kind::Missing && known.is_null() && is_copied(one, side, current, schema))
+        continue;
+      const bool is_from_set =
+          one.place == Place() && !one.is_wrong_type() && one.kind != Kind::Missing;
+      errors.add(is_from_set ? "E019" : "E015", one.path,
+                 message_with_advice(one, schema, value_at(object, {"spec"})), one.place);
     }
-    for (const auto& one : fields_left_out(object, or_null(counterpart(current, object)), schema))
-      errors.add("E015", one.path, one.message, one.place);
   }
 }
 
 Documents stored_objects(const Documents& side) {
-  Documents stored = tidb_clusters(filtered(side.objects, [](const Tree& object) {
-    return object.find("status") != nullptr || object.at({"metadata", "uid"}) != nullptr;
-  }));
+  Documents stored = tidb_clusters(filtered(side.objects, is_stored));
   stored.crds = side.crds;
   return stored;
 }
@@ -291,15 +273,8 @@ void check_output(const Tree& document, const Documents& accepted, Diagnostics& 
     if (object.find("spec") == nullptr || is_proposal(tidb_clusters({object}))) continue;
     const std::string kind = kind_of_object(object);
     const operators::Schema& schema = with_crd(operators::schema_named(kind), accepted, object);
-    const auto known = counterpart_violations(object, schema, accepted);
-    auto found = operators::object_violations(object, schema);
-    std::erase_if(found, [&](const operators::Violation& one) {
-      return (one.kind == operators::Violation::Kind::Unknown ||
-              one.kind == operators::Violation::Kind::Missing) &&
-             contains(known, one);
-    });
-    append_all(found, group_rule_violations(object));
-    for (const operators::Violation& one : found) {
+    const Tree& known = or_null(counterpart(accepted, object));
+    for (const auto& one : rejections(object, known, schema, crd_of(accepted, object))) {
       errors.add("E015", one.path,
                  fmt::format("the API server would reject the {} {}: {}", kind,
                              object_name_of(object), one.message),

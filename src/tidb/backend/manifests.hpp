@@ -77,11 +77,10 @@ void erase_added_default(std::string_view component, doc::Tree& config);
 /// The schema of an input object's spec. For a TidbCluster, it allows several sets of a component.
 const operators::Schema& input_schema(const doc::Tree& object);
 
-/// Reports each value of the wrong type, each required field that a list from --set lacks, and each
-/// invalid field or value that --set added. A number or a boolean instead of a string is accepted
-/// if an object of `current` that has a status has it too, because earlier releases wrote such
-/// state directories.
-void check_types(const Documents& side, const Documents& current, Diagnostics& errors);
+/// Reports what the API server rejects if the objects of `side` replace those of `current`. What
+/// the objects of `accepted` have too needs only the right type.
+void check_against_crds(const Documents& side, const Documents& current, const Documents& accepted,
+                        Diagnostics& errors);
 
 /// Whether the objects of this kind belong to a Cluster of operator v2.
 inline bool is_part_kind(std::string_view kind) {

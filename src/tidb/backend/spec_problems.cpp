@@ -14,8 +14,8 @@
 #include "core/value_types.hpp"
 #include "doc/toml.hpp"
 #include "kube/quantity.hpp"
-#include "operators/input/crds.hpp"
 #include "operators/input/schema.hpp"
+#include "operators/input/validation.hpp"
 #include "tidb/backend/canonical.hpp"
 #include "tidb/backend/documents.hpp"
 #include "tidb/backend/edits.hpp"
@@ -487,9 +487,8 @@ void reject_mapping_types(const doc::Tree& spec, const std::string& path, EditLi
   for (const auto& [key, type] : kMappingTypes) {
     const doc::Tree& config = value_at(spec, {key, "config"});
     if (!config.is_map()) continue;
-    for (const operators::Violation& one : violations(config, operators::schema_named(type),
-                                                      fmt::format("{}.{}.config", path, key))) {
-      if (!one.is_wrong_type()) continue;
+    for (const operators::Violation& one : wrong_types(config, operators::schema_named(type),
+                                                       fmt::format("{}.{}.config", path, key))) {
       edits
           .add(Edit::Kind::Rejected, "B-INVALID-SPEC", one.path,
                fmt::format("the operator cannot decode {} ({}), and then no longer sees changes to "

@@ -13,4 +13,4 @@ spec:
       topologies:
       - {topology: {topology.kubernetes.io/zone: az-1}, weight: 3}
       - {topology: {topology.kubernetes.io/zone: az-2}, weight: 2}
-  template: {spec: {version: v8.5.1, resources: {cpu: 2, memory: 8Gi}, volumes: [{name: data, storage: 100Gi}]}}
+  template: {spec: {version: v8.5.1, resources: {cpu: 2, memory: 8Gi}, volumes: [{name: data, mounts: [{type: data}], storage: 100Gi}]}}

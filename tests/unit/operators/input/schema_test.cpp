@@ -17,11 +17,6 @@ doc::Tree after_set(std::string_view assignment, std::string_view kind = "TidbCl
   return spec;
 }
 
-std::string first_violation(std::string_view text) {
-  const auto found = violations(spec_of(text), operators::schema_named("TidbCluster"), "spec");
-  return found.empty() ? "" : found.front().path + ": " + found.front().message;
-}
-
 }  // namespace
 
 TEST_CASE("--set keeps the keys of string maps and resource lists whole") {
@@ -41,18 +36,4 @@ TEST_CASE("--set gives a value the type of its field") {
   CHECK(after_set("pd.additionalVolumes=[{secret: {defaultMode: 0644}}]") ==
         spec_of("pd: {additionalVolumes: [{secret: {defaultMode: 420}}]}"));
   CHECK(after_set("labels.a.b=null") == doc::Tree::map());
-}
-
-TEST_CASE("a violation names the field and what the CRD expects") {
-  CHECK(first_violation("{paused: false, labels: null}").empty());
-  CHECK(first_violation("paused: 'true'") ==
-        R"(spec.paused: expected true or false, found the string "true")");
-  CHECK(
-      first_violation("tolerations: [{value: 1}]") ==
-      "spec.tolerations[0].value: expected a string, found the number 1; put the value in quotes");
-  CHECK(first_violation("startScriptVersion: v3") ==
-        R"(spec.startScriptVersion: expected v1 or v2, found the string "v3")");
-  CHECK(first_violation("pd: {}") == "spec.pd.replicas: the CRD requires this field");
-  CHECK(first_violation("affinity: {other: 1}") ==
-        "spec.affinity.other: the CRD has no such field");
 }
