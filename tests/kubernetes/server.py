@@ -77,7 +77,7 @@ class Server:
         reply = response.read()
         self.last_request = time.monotonic()
         if response.status >= 300:
-            raise ApiError(f"{method} {path}: {reply[:600].decode()}")
+            raise ApiError(f"{method} {path}: {reply.decode()[:600]}")
         return json.loads(reply)
 
     @staticmethod
