@@ -45,6 +45,10 @@ void v2_cluster_edits(const Tree& before, const Tree& after, const std::string& 
   // Even a tlsCluster that is not enabled can be neither added nor removed.
   if (value_at(before, {"tlsCluster"}).is_map() != value_at(after, {"tlsCluster"}).is_map())
     edits.immutable(path + ".tlsCluster");
+  // An empty mapping is no changed key, but the API server rejects it too.
+  if (value_at(before, {"bootstrapSQL"}).is_null() &&
+      value_at(after, {"bootstrapSQL"}) == Tree::map())
+    edits.immutable(path + ".bootstrapSQL");
 }
 
 void group_volume_edits(const Tree& before, const Tree& after, const std::string& path,
