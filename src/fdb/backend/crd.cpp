@@ -213,6 +213,13 @@ void check_operator_limits(const doc::Tree& spec, const ReadContext& context) {
     errors.add("F009", "spec.databaseConfiguration.perpetual_storage_wiggle",
                about_value(value.text(), "expected 0 or 1"), value.place());
   }
+  if (const Tree& prefix = value_at(spec, {"processGroupIDPrefix"}); prefix.text().contains('.')) {
+    errors.add("F009", "spec.processGroupIDPrefix",
+               about_value(prefix.text(),
+                           "expected no dot, because the CRD allows none in the process group IDs "
+                           "that the operator must save"),
+               prefix.place());
+  }
   if (count("proxies") == 1 && count("commit_proxies") <= 0 && count("grv_proxies") <= 0 &&
       parse_version(text_at(spec, {"version"})) >= Version{7, 0, 0}) {
     errors.add(

@@ -424,7 +424,7 @@ class Loader {
   }
 
   [[nodiscard]] operators::Crd crd() const { return crds_.of(type_); }
-  const operators::Schema& schema() { return crds_.extended(spec_schema(), type_); }
+  const operators::Schema& schema() { return crds_.extended(&spec_schema(), type_); }
   [[nodiscard]] bool accepts_any_field() const { return inputs_.is_accepted || options_.is_seed(); }
 
   [[nodiscard]] bool is_bare_manifest(const Tree& object) const {

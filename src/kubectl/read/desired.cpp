@@ -141,7 +141,8 @@ class DesiredReader {
   [[nodiscard]] std::optional<doc::Tree> assigned(doc::Tree object) const {
     if (object.find("spec") == nullptr) return std::nullopt;
     if (capture_.kind->owner == Operator::Fdb) {
-      const operators::Schema& schema = capture_.crds->schemas.extended(fdb::spec_schema(), object);
+      const operators::Schema& schema =
+          capture_.crds->schemas.extended(&fdb::spec_schema(), object);
       const auto assign = [&](const std::string& assignment) {
         return check_assignment(schema, assignment) &&
                fdb::assign_field(*object.find("spec"), schema, assignment);

@@ -81,8 +81,12 @@ std::optional<std::regex> compiled_pattern(const std::string& pattern) {
     if (pattern.contains(escape)) return std::nullopt;
   }
   try {
+#ifdef __GLIBCXX__
     // The default matcher backtracks, so a user's CRD could make it take exponential time.
     return std::regex(pattern, std::regex::ECMAScript | std::regex_constants::__polynomial);
+#else
+    return std::regex(pattern);
+#endif
   } catch (const std::regex_error&) {
     return std::nullopt;
   }

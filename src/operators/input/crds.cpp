@@ -172,6 +172,7 @@ namespace releases {
 using Release = std::array<int, 3>;
 using namespace ballast::releases;
 
+namespace {
 struct Operator {
   std::string_view name;
   Release recorded;
@@ -182,6 +183,7 @@ struct Operator {
     return fmt::format("{}-{}", name, fmt::join(release, "."));
   }
 };
+}  // namespace
 }  // namespace releases
 
 namespace {
@@ -285,9 +287,9 @@ Crd Crds::of(const doc::Tree& object) const {
   return crd;
 }
 
-const Schema& Crds::extended(const Schema& base, const doc::Tree& object) {
+const Schema& Crds::extended(const Schema* base, const doc::Tree& object) {
   const Crd crd = of(object);
-  return crd.spec == crd.recorded ? base : *store_->merged(&base, crd.spec);
+  return crd.spec == crd.recorded ? *base : *store_->merged(base, crd.spec);
 }
 
 }  // namespace ballast::operators

@@ -47,8 +47,9 @@ class Crds {
   void set_release(std::string release) { release_ = std::move(release); }
 
   [[nodiscard]] Crd of(const doc::Tree& object) const;
-  /// `base` with the fields, choices and bounds of the object's CRD.
-  const Schema& extended(const Schema& base, const doc::Tree& object);
+  /// `base` with the fields, choices and bounds of the object's CRD. The result may be `base`
+  /// itself.
+  const Schema& extended(const Schema* base, const doc::Tree& object);
 
  private:
   std::shared_ptr<SchemaStore> store_;

@@ -206,9 +206,9 @@ Tree manifest_of(Tree object) {
 
 namespace {
 
-const operators::Schema& with_crd(const operators::Schema& base, const Documents& side,
+const operators::Schema& with_crd(const operators::Schema* base, const Documents& side,
                                   const Tree& object) {
-  return side.crds ? side.crds->extended(base, object) : base;
+  return side.crds ? side.crds->extended(base, object) : *base;
 }
 
 operators::Crd crd_of(const Documents& side, const Tree& object) {
@@ -243,7 +243,7 @@ void check_against_crds(const Documents& side, const Documents& current, const D
   for (const auto& one : wrong_types(side.values, operators::schema_named("ChartValues"), ""))
     errors.add("E015", one.path, one.message, one.place);
   for (const Tree& object : side.objects) {
-    const operators::Schema& schema = with_crd(input_schema(object), side, object);
+    const operators::Schema& schema = with_crd(&input_schema(object), side, object);
     const Tree& known = &side == &current ? object : or_null(counterpart(current, object));
     const operators::PlannedObject planned{.object = object,
                                            .known = known,
@@ -272,7 +272,7 @@ void check_output(const Tree& document, const Documents& accepted, Diagnostics& 
   for (const Tree& object : kube::flatten_lists({document})) {
     if (object.find("spec") == nullptr || is_proposal(tidb_clusters({object}))) continue;
     const std::string kind = kind_of_object(object);
-    const operators::Schema& schema = with_crd(operators::schema_named(kind), accepted, object);
+    const operators::Schema& schema = with_crd(&operators::schema_named(kind), accepted, object);
     const Tree& known = or_null(counterpart(accepted, object));
     for (const auto& one : rejections(object, known, schema, crd_of(accepted, object))) {
       errors.add("E015", one.path,
@@ -456,7 +456,7 @@ Status assign(Documents& side, const std::string& assignment, const std::string&
   const auto object = target_object(side, object_name, path);
   if (!object) return std::unexpected(object.error());
   cut_prefix(path, "spec");
-  const operators::Schema& schema = with_crd(input_schema(**object), side, **object);
+  const operators::Schema& schema = with_crd(&input_schema(**object), side, **object);
   const auto keys = path_keys(path);
   const bool is_only_in_crd = has_field(schema, keys) && !has_field(input_schema(**object), keys);
   Tree& spec = *(*object)->find("spec");
