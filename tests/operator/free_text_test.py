@@ -22,6 +22,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
 import schema_files
 from complete_clusters import KUBECTL, Fdb, Tidb, listed
+from schema_fields import key_of, leaves, put
 
 NOW = 1796126400
 CANARY = re.compile(r"(?i)(?:zq|xj)7canary(\d+)|\b(?:4711|9342)0(\d{4})\b")
@@ -48,50 +49,19 @@ CONFIGURATIONS = [
 ]
 
 
-def plain_value(schema, key):
-    """A value for a required field that has no canary."""
-    if "enum" in schema:
-        return schema["enum"][0]
-    if "properties" in schema:
-        return {name: plain_value(schema["properties"][name], name) for name in schema.get("required", [])}
-    by_type = {"string": {"operator": "In", "mountPath": "/mnt/a"}.get(key, "aaa"), "array": [], "boolean": False, "object": {}}
-    return by_type.get(schema.get("type"), 1)
-
-
-def fields_of(schema, path=()):
+def fields_of(schema):
     """Yields (path, value) for each field that can hold free text. TEXT and DIGITS stand for the canary."""
-    key = next((part for part in reversed(path) if part != 0), "")
-    if key == "config" and "properties" not in schema:
-        yield from ((path, value) for value in CONFIGURATIONS if isinstance(value, str) or schema.get("type") != "string")
-    elif key == "customParameters":
-        yield from ((path, [value]) for value in PARAMETERS)
-    elif path[-3:] == ("env", 0, "name"):
-        yield path, "LOGIN=TEXT"
-    elif "properties" in schema:
-        for name, inner in schema["properties"].items():
-            yield from fields_of(inner, (*path, name))
-    elif "items" in schema:
-        yield from fields_of(schema["items"], (*path, 0))
-    elif "additionalProperties" in schema:
-        keys = ["general", "storage"] if key == "processes" else ["note"]
-        for name in keys:
-            yield from fields_of(schema["additionalProperties"], (*path, name))
-    elif schema.get("type") in ("string", None) and not TYPED.fullmatch("".join(f".{part}" for part in path if part != 0)):
-        yield path, "TEXT"
-        if path[-3:] == ("env", 0, "value"):
-            yield from ((path, value) for value in ("mysql://app:TEXT@db", "first\nTEXT\n", "DIGITS"))
-
-
-def put(node, schema, path, value):
-    """Returns `node` with the value at the path, and with the required fields on the way."""
-    if not path:
-        return value
-    if path[0] == 0:
-        items = list(node or [None])
-        return [put(items[0], schema["items"], path[1:], value), *items[1:]]
-    inner = schema["properties"][path[0]] if "properties" in schema else schema["additionalProperties"]
-    node = node if isinstance(node, dict) else plain_value(schema, "")
-    return node | {path[0]: put(node.get(path[0]), inner, path[1:], value)}
+    for path, leaf in leaves(schema, {"processes": ["general", "storage"]}):
+        if key_of(path) == "config":
+            yield from ((path, value) for value in CONFIGURATIONS if isinstance(value, str) or leaf.get("type") != "string")
+        elif key_of(path) == "customParameters":
+            yield from ((path[:-1], [value]) for value in PARAMETERS)
+        elif path[-3:] == ("env", 0, "name"):
+            yield path, "LOGIN=TEXT"
+        elif leaf.get("type") in ("string", None) and not TYPED.fullmatch("".join(f".{part}" for part in path if part != 0)):
+            yield path, "TEXT"
+            if path[-3:] == ("env", 0, "value"):
+                yield from ((path, value) for value in ("mysql://app:TEXT@db", "first\nTEXT\n", "DIGITS"))
 
 
 class Sample:
