@@ -172,11 +172,18 @@ std::string cause_text(const std::string& cluster, const Cluster& snapshot,
   if (!leaving.empty())
     return fmt::format("Finish the removal of {} from {}{}{}.", names(leaving), cluster,
                        reasons.empty() ? "" : ": ", listed(reasons, 2));
+  const auto is_minor = [](const TraceStep& step) {
+    return step.action == Action::Wait || step.action == Action::Blocked ||
+           step.action == Action::SetStatus || step.action == Action::UpdateConfigMap;
+  };
+  // The reason of a patch says that nothing restarts, which is true only of that step.
+  const auto is_patch = [](const TraceStep& step) {
+    return step.action == Action::UpdatePodMetadata || step.action == Action::UpdatePvcMetadata;
+  };
+  const bool only_patches = std::ranges::all_of(
+      simulation.steps, [&](const TraceStep& step) { return is_minor(step) || is_patch(step); });
   for (const TraceStep& step : simulation.steps) {
-    const bool is_minor = step.action == Action::Wait || step.action == Action::Blocked ||
-                          step.action == Action::SetStatus ||
-                          step.action == Action::UpdateConfigMap;
-    if (!is_minor && !step.because.empty())
+    if (!is_minor(step) && is_patch(step) == only_patches && !step.because.empty())
       return fmt::format("Reconcile {}: {}.", cluster, step.because);
   }
   if (edits.empty()) return fmt::format("Reconcile {} with its spec.", cluster);
@@ -187,9 +194,15 @@ std::string cause_text(const std::string& cluster, const Cluster& snapshot,
 std::string edit_text(const Cluster& snapshot, const ClusterSpec& desired,
                       const Simulation& simulation, const plan::Plan& plan) {
   const std::string cluster = plan::cluster_label(plan);
-  // Scripts search for this lower-case start.
-  if (simulation.steps.empty()) return fmt::format("nothing to do: {} matches its spec.", cluster);
   const std::string changes = changes_text(snapshot, desired, plan);
+  if (simulation.steps.empty()) {
+    // An edit can do harm although the operator takes no step.
+    if (!changes.empty() &&
+        contains(plan.warnings, plan::Severity::Danger, &plan::Warning::severity))
+      return fmt::format("Change {}: {}.", cluster, changes);
+    // Scripts search for this lower-case start.
+    return fmt::format("nothing to do: {} matches its spec.", cluster);
+  }
   if (snapshot.groups.empty()) {
     const PerClass<int> pods = wanted_pods(desired);
     return fmt::format("Create {} with {}; it ends at version {}.", cluster,
