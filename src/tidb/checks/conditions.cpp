@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
 #include "core/collect.hpp"
 #include "core/find.hpp"
@@ -17,6 +18,7 @@
 #include "tidb/model/live.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/review.hpp"
+#include "tidb/simulation/v1/class_lookup.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -535,6 +537,25 @@ void find_unmatched_servers(const Live& live, const PodNames& pods, judge::Condi
   }
 }
 
+/// Running pods do not need their classes, so nothing else shows this before the next rollout.
+void find_missing_classes(const Examined& at, judge::Conditions& found) {
+  std::map<std::string, std::vector<std::string>> claims;
+  for (const LiveSet& set : at.live.of(Component::Tikv)) {
+    for (const LivePod& pod : set.pods) {
+      if (const auto missing = missing_claim_class(at.input, set, pod))
+        append_once(claims[missing->name], missing->claim);
+    }
+  }
+  for (const auto& [name, own] : claims) {
+    const std::string cause =
+        name.empty()
+            ? fmt::format("no StorageClass is set for {}", listed(own, 3))
+            : fmt::format("the StorageClass {} of {} does not exist", name, listed(own, 3));
+    found.push_back({.text = cause + ", so the operator cannot restart TiKV",
+                     .codes = {"storage-class-missing"}});
+  }
+}
+
 void find_mismatches(const Examined& at, judge::Conditions& found) {
   const auto note = [&](const std::string& code, std::string text) {
     found.push_back({.text = std::move(text), .codes = {code}});
@@ -549,6 +570,7 @@ void find_mismatches(const Examined& at, judge::Conditions& found) {
   for (const std::string& pod : at.live.pods_without_set)
     note("pod-without-set", fmt::format("pod {} belongs to no set", pod));
   find_unmatched_servers(at.live, pods, found);
+  find_missing_classes(at, found);
   const std::set<std::string> used = used_claims(at.live);
   for (const Claim& claim : at.live.claims) {
     const bool is_ours = claim.name.find("-" + at.spec.name + "-") != std::string::npos;

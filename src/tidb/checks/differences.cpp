@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <set>
+#include <span>
 
 #include "core/collect.hpp"
 #include "core/find.hpp"
@@ -107,11 +108,29 @@ void apply_field_rules(const Input& input, plan::Difference& one, std::string_vi
   claim_checked_field(input, field, one);
 }
 
-/// The set's own mapping with its `config` parsed.
-doc::Tree fields_of(SetSpec spec) {
-  if (const doc::Tree config = config_of(spec); config.is_map())
-    edit_fields(spec, [&](doc::Tree& fields) { fields.set("config", config); });
-  return *spec.block;
+/// The fields for which an edit switches between the cluster's value and another one of the
+/// component. Operator v1 does not merge the two.
+std::vector<std::string_view> switched_fields(const SetSpec& before, const SetSpec& after) {
+  constexpr std::string_view kReplacedWhole =
+      "affinity dnsConfig imagePullSecrets podSecurityContext tolerations "
+      "topologySpreadConstraints";
+  if (!before.merged_block || !after.merged_block) return {};
+  const auto inherits = [](const SetSpec& spec, std::string_view key) {
+    return value_at(*spec.block, {key}) != value_at(*spec.merged_block, {key});
+  };
+  return filtered(split(kReplacedWhole, ' '), [&](std::string_view key) {
+    return inherits(before, key) != inherits(after, key) &&
+           value_at(*before.block, {key}) != value_at(*after.block, {key}) &&
+           value_at(*before.merged_block, {key}) != value_at(*after.merged_block, {key});
+  });
+}
+
+/// The set's own mapping with its `config` parsed, and with the effective value of each of `keys`.
+doc::Tree fields_of(const SetSpec& spec, std::span<const std::string_view> keys) {
+  doc::Tree fields = *spec.block;
+  if (const doc::Tree config = config_of(spec); config.is_map()) fields.set("config", config);
+  for (const std::string_view key : keys) fields.set(key, value_at(*spec.merged_block, {key}));
+  return fields;
 }
 
 /// Paths in a heterogeneous part start with its name, as they do for --set.
@@ -119,6 +138,13 @@ std::string block_path(const SetSpec& spec) {
   if (spec.group) return spec.path + ".spec";
   const bool is_part = spec.name != kDefaultSet && spec.path.find('[') == std::string::npos;
   return is_part ? spec.name + "." + spec.path : spec.path;
+}
+
+/// The path of the cluster's field from which a set of operator v1 inherits.
+std::string shared_path(const SetSpec& spec, std::string_view key) {
+  const std::string path = block_path(spec);
+  const std::size_t end = path.rfind("spec.");
+  return (end == std::string::npos ? "" : path.substr(0, end) + "spec.").append(key);
 }
 
 /// The keys of SetSpec::pod_template and SetSpec::config that differ.
@@ -150,7 +176,7 @@ class DifferenceReview {
     const auto has_effect = [](const plan::Difference& one) {
       return one.coverage != Coverage::NoEffect;
     };
-    if (std::ranges::none_of(found_, has_effect)) add_other_causes();
+    add_other_causes(std::ranges::any_of(found_, has_effect));
     if (const Live& live = input_.live; !live.earlier_operator.empty())
       found_.push_back(
           {{"operator", live.earlier_operator, live.operator_version}, Coverage::Planned});
@@ -301,6 +327,21 @@ class DifferenceReview {
     });
   }
 
+  /// A user who gives a component one setting of its own rarely expects it to lose the cluster's.
+  void note_replacement(const SetSpec& spec, std::string_view key, const Differences& own) {
+    const std::string path = fmt::format("{}.{}", block_path(spec), key);
+    const auto is_lost = [&](const plan::Difference& one) {
+      return operators::overlaps(one.change.path, path) && !one.change.from.is_null();
+    };
+    if (value_at(*spec.block, {key}) != value_at(*spec.merged_block, {key}) ||
+        std::ranges::none_of(own, is_lost))
+      return;
+    append_once(plan_.notes,
+                {"N-OWN-SETTING", fmt::format("{} replaces spec.{} as a whole. Repeat in it each "
+                                              "setting that the component still needs.",
+                                              path, key)});
+  }
+
   void compare_set(const SetSpec& spec) {
     const LiveSet* live = input_.live.find(spec.component, spec.name);
     const SetSpec* current = current_set(spec);
@@ -310,9 +351,11 @@ class DifferenceReview {
     if (!is_comparable() || current == nullptr || !current->block || !spec.block) current = nullptr;
     Differences own;
     if (current != nullptr && *current->block != *spec.block) {
-      own = operators::diff(fields_of(*current), fields_of(spec), path);
+      const auto switched = switched_fields(*current, spec);
+      own = operators::diff(fields_of(*current, switched), fields_of(spec, switched), path);
       std::erase_if(
           own, [&](plan::Difference& one) { return !claim_in_set(one, *current, spec, path); });
+      for (const std::string_view key : switched) note_replacement(spec, key, own);
     } else if (current == nullptr && before->replicas != spec.replicas) {
       own.push_back({{path + ".replicas", before->replicas, spec.replicas}, Coverage::Planned});
     }
@@ -384,8 +427,23 @@ class DifferenceReview {
     append_all(found_, own);
   }
 
+  /// Whether the set's own or inherited value of the field differs, but no difference lists it.
+  [[nodiscard]] bool is_unlisted(const SetSpec& old, const SetSpec& spec, const std::string& key,
+                                 const std::string& path) const {
+    if (!old.block || !spec.block ||
+        value_at(pod_fields_of(old), {key}) == value_at(pod_fields_of(spec), {key}))
+      return false;
+    const bool is_inherited =
+        !spec.group && value_at(*old.block, {key}) == value_at(*spec.block, {key});
+    return std::ranges::none_of(found_, [&](const plan::Difference& one) {
+      return operators::overlaps(one.change.path, path) ||
+             (is_inherited && operators::overlaps(one.change.path, shared_path(spec, key)));
+    });
+  }
+
   /// A pod's inputs can change although no value does: for an empty mapping, or a comment in TOML.
-  void add_other_causes() {
+  /// If another difference has an effect, it may be the cause of an input with another name.
+  void add_other_causes(bool has_other_effect) {
     for (const SetSpec& spec : all_sets(input_.desired)) {
       const SetSpec* old = current_set(spec);
       if (old == nullptr || !is_comparable()) continue;
@@ -395,6 +453,7 @@ class DifferenceReview {
       for (const std::string& key : keys) {
         const std::string path =
             fmt::format("{}{}.{}", block_path(spec), spec.group ? ".template.spec" : "", key);
+        if (has_other_effect && !is_unlisted(*old, spec, key, path)) continue;
         const bool is_layout = key == "config" && old->manages_config == spec.manages_config;
         found_.push_back(is_layout
                              ? plan::Difference{{path, {}, "the same settings in other words"},
