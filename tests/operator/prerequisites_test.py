@@ -114,7 +114,9 @@ class FoundationDb(unittest.TestCase):
 
         labelled = sharded(BASE | {"labels": {"resourceLabels": {"shard": "one"}}})
         self.assertEqual(self.plan(labelled, KNOB)["verdict"], "safe")
-        self.assertEqual(self.plan(labelled, "--set=labels=null")["verdict"], "unsafe")
+        unlabelled = self.plan(labelled, "--set=labels=null")
+        self.assertEqual(unlabelled["verdict"], "unsafe")
+        self.assertIn("resourceLabels", unlabelled["headline"])
         for edit in KNOB, "--set=labels.resourceLabels.shard=one":
             self.assertEqual(codes(self.plan(sharded(BASE), edit), "blocked"), {"operator-selector"})
 
@@ -158,6 +160,19 @@ class LogicalFaultDomains(Clusters):
         self.assertIn("unschedulable", codes(self.ask(inputs, "plan", *edit), "blocked"))
 
 
+class TaintedNodes(Clusters):
+    db = "tidb"
+
+    def test_the_pods_of_a_tainted_node_must_fit_together(self):
+        # Without the spare node, only node-02 has free capacity, and only for one of the two large pods.
+        for spares, is_stranded in (0, True), (1, False):
+            cluster = build(Shape("tidb", zones=1, hosts=3, spares=spares, cpus=10, data_pods=3))
+            cluster.find("Node", "node-00")["spec"]["taints"] = [{"key": "retired", "effect": "NoSchedule"}]
+            for words in ["drain", "--node=node-00"], ["roll", "--node=node-00"]:
+                plan = self.ask(self.write(cluster), *words)
+                self.assertEqual(("W-NO-RETURN" in codes(plan, "warnings"), plan["verdict"] == "unsafe"), (is_stranded, is_stranded), words)
+
+
 class StorageClasses(Clusters):
     db = "tidb"
     UPGRADE = "--set=version=v8.5.6"
@@ -177,6 +192,12 @@ class StorageClasses(Clusters):
             cluster.claim_of(cluster.data_pods[1])["spec"]["storageClassName"] = name
             self.expect_block(cluster, self.UPGRADE)
             self.expect(self.ask(self.write(cluster), "plan", "--set=tidb.replicas=3"), "safe")
+
+    def test_the_status_reports_a_class_that_is_gone(self):
+        cluster = self.cluster()
+        self.assertNotIn("storage-class-missing", codes(self.ask(self.write(cluster), "status"), "findings"))
+        cluster.claim_of(cluster.data_pods[1])["spec"]["storageClassName"] = "legacy"
+        self.assertIn("storage-class-missing", codes(self.ask(self.write(cluster), "status"), "findings"))
 
     def test_other_pvcs_of_the_pod_count_too(self):
         cluster = self.cluster()

@@ -4,10 +4,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "core/collect.hpp"
 #include "core/find.hpp"
 #include "core/strings.hpp"
+#include "kube/evictions.hpp"
+#include "kube/successor.hpp"
 #include "report/verdict/verdict.hpp"
 
 namespace ballast::operators {
@@ -16,6 +19,7 @@ namespace {
 /// In calls of the scheduler's filters, for the courses beside the planned one.
 constexpr std::size_t kCourseBudget = 50'000;
 
+constexpr const char* kNoReturn = "W-NO-RETURN";
 const CodedText kUnknownVolumes{
     "A-NOT-LOCAL", "evicted pods with volumes crowd no other node (the volumes were not given)"};
 const CodedText kUnknownNodes{"A-SURVIVAL",
@@ -37,6 +41,50 @@ Survival after_eviction(Survival survival) {
   return survival;
 }
 
+/// The pods on `nodes` that must move, because their nodes would not accept them again. Those that
+/// fit nowhere are left out, because the judge of the outage blocks their eviction anyway.
+std::vector<kube::PodPointer> displaced_pods(const kube::SchedulingState& objects,
+                                             const NameSet& nodes) {
+  std::map<std::string, kube::Machine> returned;
+  for (const kube::Machine& node : objects.nodes) {
+    if (nodes.contains(node.name)) kube::bring_back(returned[node.name] = node);
+  }
+  auto pods = filtered(objects.pods, [&](const kube::PodPointer& pod) {
+    const auto node = returned.find(pod->node);
+    return node != returned.end() && kube::is_drained(*pod) &&
+           !kube::node_mismatch(node->second, *pod).empty();
+  });
+  if (pods.empty()) return pods;
+
+  kube::Successors successors(objects);
+  std::erase_if(pods, [&](const kube::PodPointer& pod) {
+    return !successors.obstacles({.stopped = pod.get()}).empty();
+  });
+  return pods;
+}
+
+/// Each displaced pod fits on another node, but other evicted pods can take that place first.
+void add_lost_place(PoolDatabase& database, const std::string& id,
+                    const std::vector<kube::PodPointer>& displaced, Aftermath& aftermath) {
+  for (const auto& [own, pod] : database.recreated_pods()) {
+    const auto is_it = [&](const kube::PodPointer& one) {
+      return one->name == pod.rules.name && one->name_space == pod.rules.name_space;
+    };
+    const kube::PodPointer* given = own == id ? find_where(displaced, is_it) : nullptr;
+    if (given == nullptr) continue;
+    append_once(
+        aftermath.losses,
+        plan::Warning{kNoReturn,
+                      plan::Severity::Danger,
+                      fmt::format("{}/{} may not start again: {} no longer accepts it, and other "
+                                  "evicted pods can take its only other place. Remove the taint, "
+                                  "restore the labels, or add a node",
+                                  pod.rules.name_space, pod.rules.name, (*given)->node),
+                      {},
+                      {}});
+  }
+}
+
 }  // namespace
 
 void judge_aftermath(const Aftermath& aftermath, plan::Plan& drain) {
@@ -48,7 +96,8 @@ void judge_aftermath(const Aftermath& aftermath, plan::Plan& drain) {
     drain.warnings.emplace_back(loss).steps = {drain.steps.back().n};
   if (aftermath.losses.empty() && !aftermath.threats.empty()) {
     add_scheduler_choice(aftermath.threats.front().text, false, "", drain);
-  } else if (!aftermath.losses.empty() && aftermath.is_avoidable) {
+  } else if (!aftermath.losses.empty() && aftermath.is_avoidable &&
+             aftermath.losses.front().code != kNoReturn) {
     add_scheduler_choice(report::first_clause(aftermath.losses.front().text), true, "", drain);
   }
 }
@@ -171,6 +220,15 @@ std::vector<Aftermath> PoolPlacement::advance(const NameSet& nodes) {
     for (const CodedText& one : courses_.front().relocator.assumptions(eviction))
       append_once(aftermath.assumptions, one);
     if (eviction.fate == kube::Fate::Unknown) append_once(aftermath.assumptions, kUnknownVolumes);
+  }
+
+  const auto displaced = displaced_pods(pool_.objects, nodes);
+  for (const kube::Eviction& eviction : trial.evictions | std::views::join) {
+    if (displaced.empty() || eviction.fate != kube::Fate::Pending || eviction.to != eviction.from)
+      continue;
+    const Owner& owner = owners_[eviction.pod];
+    add_lost_place(*pool_.databases[owner.database], owner.id, displaced,
+                   trial.aftermaths[owner.database]);
   }
 
   // The diagnosis reports a node that is missing from a list of nodes.
