@@ -42,6 +42,7 @@ class Shape:
     layout: int = 0  # another number shuffles the pods with data among their nodes
     naming: int = 0  # another number gives other names, which also sort differently
     vacated: tuple[str, str] | None = None  # the pods of the first node run on the second
+    pool: str = ""  # names the database, its namespace and its nodes; the pods select these nodes and tolerate the taint `pool`
 
 
 def draw_shape(db: str, draw: Random) -> Shape:
@@ -121,6 +122,9 @@ class DrawnCluster(Cluster):
         if shape.naming:
             self.zones = ["az-" + digest(f"{shape.naming}{zone}")[:4] for zone in self.zones]
             self.nodes = ["pool-" + digest(f"{shape.naming}{node}")[:6] for node in self.nodes]
+        if shape.pool:
+            self.name = self.namespace = shape.pool
+            self.nodes = [f"{shape.pool}-{node}" for node in self.nodes]
         self.zone_of = {node: self.zones[number % shape.zones] for number, node in enumerate(self.nodes)}
         self.host_of: dict[str, str] = {}  # for the pods of the database
         self.slots = list(range(shape.data_pods))
@@ -133,7 +137,7 @@ class DrawnCluster(Cluster):
 
     def add_node(self, name: str, zone: str) -> None:
         super().add_node(name, zone)
-        self.find("Node", name)["metadata"]["labels"]["pool"] = "db"
+        self.find("Node", name)["metadata"]["labels"]["pool"] = self.shape.pool or "db"
         agent = {"name": "agent", "image": "example.com/agent:1", "resources": {"requests": {"cpu": "100m"}}}
         metadata = {"name": f"agent-{name}", "namespace": "kube-system", "ownerReferences": [owned_by("apps/v1", "DaemonSet", "agent")]}
         self.add_running_pod(metadata, {"containers": [agent]}, name)
@@ -153,6 +157,8 @@ class DrawnCluster(Cluster):
     def scheduling_rules(self, labels: Json) -> Json:
         rules: Json = {}
         selector = {"labelSelector": {"matchLabels": labels}}
+        if self.shape.pool:
+            rules.update(nodeSelector={"pool": self.shape.pool}, tolerations=[{"key": "pool", "operator": "Exists"}])
         if self.shape.has_host_rule:
             terms = [{**selector, "topologyKey": HOST}]
             rules["affinity"] = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": terms}}

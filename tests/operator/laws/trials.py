@@ -111,14 +111,60 @@ def build(shape: Shape) -> DrawnCluster:
     return DrawnFdb(shape) if shape.db == "fdb" else DrawnTidb(shape)
 
 
-class Case:
+class Workspace:
+    """A directory for inputs, and the answers of the programs that have run."""
+
+    def __init__(self, work: Path) -> None:
+        self.work, self.paths = work, 0
+        work.mkdir(parents=True, exist_ok=True)
+        self.answers: dict[tuple[str, ...], Answer] = {}
+        self.saved: dict[tuple[str, str], str] = {}
+
+    def new_path(self, name: str) -> Path:
+        self.paths += 1
+        return self.work / f"{self.paths}-{name}"
+
+    def write(self, name: str, files: Files) -> Path:
+        directory = self.new_path(name)
+        directory.mkdir(parents=True)
+        for file, value in files.items():
+            (directory / f"{file}.json").write_text(json.dumps(value))
+        return directory
+
+    def save(self, name: str, text: str) -> str:
+        path = self.new_path(name)
+        path.write_text(text)
+        return str(path)
+
+    def save_once(self, name: str, text: str) -> str:
+        """Equal texts share a file, so that equal commands share a run."""
+        if (name, text) not in self.saved:
+            self.saved[name, text] = self.save(name, text)
+        return self.saved[name, text]
+
+    def execute(self, command: list[str]) -> Answer:
+        try:
+            done = harness.run(*command, status=None, timeout=120)
+        except subprocess.TimeoutExpired as error:
+            raise CrashError(f"no end: {shlex.join(command)}") from error
+        if done.returncode not in range(4):
+            raise CrashError(f"exit status {done.returncode}: {shlex.join(command)}")
+        return Answer(command, done.returncode, done.stdout, done.stderr)
+
+    def run(self, program: str, *words: str) -> Answer:
+        key = (str(harness.program(program)), *words)
+        if key not in self.answers:
+            self.answers[key] = self.execute(list(key))
+        return self.answers[key]
+
+
+class Case(Workspace):
     """One healthy cluster. All laws share its edits and the answers, which saves most runs."""
 
     def __init__(self, work: Path, db: str, seed: int, number: int) -> None:
-        self.work, self.db, self.key = work, db, f"{seed} {db} {number}"
-        self.answers: dict[tuple[str, ...], Answer] = {}
+        super().__init__(work)
+        self.db, self.key = db, f"{seed} {db} {number}"
         self.states: dict[tuple[str, ...], Path] = {}
-        self.paths = 0
         self.shape = draw_shape(db, self.random("shape"))
         self.cluster = build(self.shape)
         self.all_edits = self.cluster.edits(self.random("values"))
@@ -160,37 +206,6 @@ class Case:
     def either(self, draw: Random) -> tuple[Path, Files]:
         """The healthy inputs, or sometimes those with a fault."""
         return (self.faulty, self.faulty_files) if draw.random() < 0.3 else (self.healthy, self.cluster.files())
-
-    def new_path(self, name: str) -> Path:
-        self.paths += 1
-        return self.work / f"{self.paths}-{name}"
-
-    def write(self, name: str, files: Files) -> Path:
-        directory = self.new_path(name)
-        directory.mkdir(parents=True)
-        for file, value in files.items():
-            (directory / f"{file}.json").write_text(json.dumps(value))
-        return directory
-
-    def save(self, name: str, text: str) -> str:
-        path = self.new_path(name)
-        path.write_text(text)
-        return str(path)
-
-    def execute(self, command: list[str]) -> Answer:
-        try:
-            done = harness.run(*command, status=None, timeout=120)
-        except subprocess.TimeoutExpired as error:
-            raise CrashError(f"no end: {shlex.join(command)}") from error
-        if done.returncode not in range(4):
-            raise CrashError(f"exit status {done.returncode}: {shlex.join(command)}")
-        return Answer(command, done.returncode, done.stdout, done.stderr)
-
-    def run(self, program: str, *words: str) -> Answer:
-        key = (str(harness.program(program)), *words)
-        if key not in self.answers:
-            self.answers[key] = self.execute(list(key))
-        return self.answers[key]
 
     def ask(self, question: Question, inputs: Path | None = None, *options: str) -> Answer:
         return self.run(f"h{self.db}", *question.words, f"--current={inputs or self.healthy}", *options, "--json")
