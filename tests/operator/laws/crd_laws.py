@@ -33,8 +33,8 @@ ANSWERS = {
     "nodes-Node": ["unchecked spec.faultDomain.*"],  # With the status, they show whether a process gets another zone.
     # Without the pods, an estimate stands in for their scheduling, and the counts in a group's status for their health.
     "kube-Pod": ["W-TOO-FEW-NODES *", "W-NOT-SETTLED unsettled *"],
-    # A class without a provisioner needs free volumes. With them, a plan can also replace a pod whose disk is full.
-    "pvs-PersistentVolume": ["unschedulable", "U-CAPACITY", "tight-space *"],
+    # A class without a provisioner needs free volumes. With them, a plan can also replace a pod whose disk is full or deleted.
+    "pvs-PersistentVolume": ["unschedulable", "U-CAPACITY", "tight-space * warning", "W-VOLUME-LOST * warning"],
     "pvs-StorageClass": ["unchecked *.storageClassName"],
 }
 SEVERITIES = {"note": [], "warning": ["warning"], "danger": ["warning", "danger"]}  # A warning may become a danger, but not the reverse.
