@@ -71,7 +71,6 @@ def lose_server(inputs: Inputs) -> None:
         store = inputs["pd-store"]["stores"][0]["store"]
         store["state_name"], name = "Disconnected", store["address"].partition(".")[0]
     pod = next(one for one in inputs["kube-Pod"]["items"] if one["metadata"]["name"] == name)
-    pod["metadata"]["creationTimestamp"] = stamp(CREATED)  # A young pod would count as starting.
     pod["status"] = {"phase": "Running", "conditions": [{"type": "Ready", "status": "False"}]}
 
 
@@ -168,6 +167,8 @@ class Database:
 
     def with_trouble(self, trouble: str) -> Database:
         inputs = {name: json.loads(text) for name, text in self.texts.items()}
+        for pod in inputs["kube-Pod"]["items"]:
+            pod["metadata"]["creationTimestamp"] = stamp(CREATED)  # A young pod that fails would count as starting.
         TROUBLES[trouble](inputs)
         return Database(self.operator, inputs.pop("current")["items"], inputs)
 

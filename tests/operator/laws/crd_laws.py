@@ -26,7 +26,9 @@ HARMLESS: dict[str, dict[str, Any]] = {
               "revisionHistoryLimit": 20},
 }
 # These restart pods, which is harmless only in a healthy database.
-RESTARTS = re.compile(r".*terminationGracePeriodSeconds|annotations\.note|\*\.labels\.note")
+RESTARTS = re.compile(r".*terminationGracePeriodSeconds|(\*\.template\.metadata\.)?annotations\.note|\*\.labels\.note")
+# Operator v2 applies these only to new pods. So a restart is no unrelated change, but the remedy.
+NEEDS_RESTART = {"featureGates", "*.schedulePolicies"}
 # The findings that an input answers, because it shows what they suspect.
 ANSWERS = {
     "status": ["not-checked *", "space-unchecked *", "clients-unchecked *", "unchecked spec.faultDomain.*"],
@@ -138,7 +140,8 @@ class FieldCase:
 def harmless_change(case: FieldCase, draw: Random) -> Iterator[Trial]:
     """Adding a harmless change never removes a finding or a listed field, and never improves the verdict."""
     operator, keys = case.base.operator, {field.name.split(".")[-1] for field, _ in case.settings}
-    names = [name for name in HARMLESS[operator] if name.split(".")[-1] not in keys and (case.trouble == "healthy" or not RESTARTS.fullmatch(name))]
+    may_restart = case.trouble == "healthy" and case.settings[0][0].part not in NEEDS_RESTART
+    names = [name for name in HARMLESS[operator] if name.split(".")[-1] not in keys and (may_restart or not RESTARTS.fullmatch(name))]
     for change in case.changes:
         name = draw.choice(names)
         alone = change.database.plan(case.work, change.desired)
