@@ -15,10 +15,15 @@ if(runtime_directory MATCHES "^(/usr)?/lib")
   return()
 endif()
 
-set(CMAKE_BUILD_RPATH "${runtime_directory}")
+# The build directory has the layout of an installation. With a search path of its own, CMake would reserve space for the installed
+# one with empty entries, and the programs would load libraries from the current directory.
+set(CMAKE_BUILD_WITH_INSTALL_RPATH ON)
+set(CMAKE_INSTALL_RPATH_USE_LINK_PATH ON)
 # The Debian package has the Ganeti tools in lib/ballast/bin.
 set(CMAKE_INSTALL_RPATH "$ORIGIN/../lib/ballast/runtime" "$ORIGIN/../runtime")
+file(MAKE_DIRECTORY "${PROJECT_BINARY_DIR}/lib/ballast/runtime")
 foreach(name libstdc++.so.6 libgcc_s.so.1)
   file(REAL_PATH "${runtime_directory}/${name}" library)
+  file(CREATE_LINK "${library}" "${PROJECT_BINARY_DIR}/lib/ballast/runtime/${name}" SYMBOLIC)
   install(FILES "${library}" DESTINATION lib/ballast/runtime RENAME ${name} COMPONENT runtime)
 endforeach()
