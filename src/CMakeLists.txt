@@ -34,7 +34,7 @@ ballast_library(operators_cli operators/cli ballast_operators_engine ballast_cli
 
 ballast_library(fdb_model fdb/model ballast_kube)
 ballast_library(fdb_backend fdb/backend ballast_fdb_model ballast_operators_input)
-ballast_library(fdb_simulation fdb/simulation ballast_fdb_model ballast_operators_plan)
+ballast_library(fdb_simulation fdb/simulation ballast_fdb_model ballast_operators_input ballast_operators_plan)
 ballast_library(fdb_checks fdb/checks ballast_fdb_simulation ballast_operators_engine)
 ballast_library(fdb_state fdb/state ballast_fdb_simulation ballast_fdb_backend ballast_operators_state ballast_report)
 ballast_library(fdb_engine fdb/engine ballast_fdb_checks ballast_fdb_state ballast_operators_engine)

@@ -159,6 +159,17 @@ doc::Tree with_default_amounts(doc::Tree spec, std::span<const doc::Tree> ranges
   return spec;
 }
 
+void add_default_requests(Resources& requests, const doc::Tree& spec,
+                          std::span<const doc::Tree> ranges) {
+  if (ranges.empty()) return;
+  const Resources stated = read_pod_rules(spec).requests;
+  const Resources admitted = read_pod_rules(with_default_amounts(spec, ranges)).requests;
+  for (const auto& [resource, amount] : admitted) {
+    if (amount > amount_of(stated, resource))
+      requests[resource] = std::max(amount_of(requests, resource), amount);
+  }
+}
+
 std::vector<std::string> pod_limit_violations(const doc::Tree& spec,
                                               std::span<const doc::Tree> ranges) {
   using limit_ranger::ItemCheck;

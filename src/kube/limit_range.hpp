@@ -8,12 +8,17 @@
 #include <vector>
 
 #include "doc/tree.hpp"
+#include "kube/pod_rules.hpp"
 
 namespace ballast::kube {
 
 /// The spec of a pod with the requests and limits that the API server fills in. If several of the
 /// LimitRange objects have a default for one resource, the first one wins.
 doc::Tree with_default_amounts(doc::Tree spec, std::span<const doc::Tree> ranges);
+
+/// Raises `requests` to each amount that a pod with this spec requests only because of a default.
+void add_default_requests(Resources& requests, const doc::Tree& spec,
+                          std::span<const doc::Tree> ranges);
 
 /// Why the pod is rejected, as clauses that name the LimitRange.
 std::vector<std::string> pod_limit_violations(const doc::Tree& spec,

@@ -50,10 +50,8 @@ class Review {
   }
 
   [[nodiscard]] Resources raised_requests() const {
-    const Resources stated = read_pod_rules(spec_).requests;
-    Resources raised = read_pod_rules(admitted_).requests;
-    std::erase_if(raised,
-                  [&](const auto& one) { return one.second <= amount_of(stated, one.first); });
+    Resources raised;
+    add_default_requests(raised, spec_, rules_.limit_ranges);
     return raised;
   }
 
@@ -189,6 +187,14 @@ class Review {
   std::vector<StartObstacle> found_;
 };
 
+/// The template may have changed since the pod started. A webhook's additions are kept.
+PodRules with_template(PodRules pod, const PodRules& recreated) {
+  for (const auto& [key, value] : recreated.node_selector) pod.node_selector[key] = value;
+  if (!recreated.node_terms.empty()) pod.node_terms = recreated.node_terms;
+  append_all(pod.tolerations, recreated.tolerations);
+  return pod;
+}
+
 /// A terminating pod has freed its capacity by the time that it matters.
 SchedulingState without_terminating(SchedulingState state) {
   std::erase_if(state.pods, [](const PodPointer& pod) { return pod->is_terminating; });
@@ -231,14 +237,35 @@ std::vector<StartObstacle> Successors::obstacles(const Successor& successor) {
   std::vector<StartObstacle> found = admitted.obstacles;
   const PodRules* stopped = successor.stopped;
   if (stopped == nullptr) return found;
+  PodRules next;
+  if (successor.recreated != nullptr) {
+    next = admitting::with_template(*stopped, *successor.recreated);
+    stopped = &next;
+  }
   if (const std::string cause = placement_failure(*stopped, admitted.requests); !cause.empty()) {
     found.push_back(
         {StartObstacle::Stage::Scheduling,
          fmt::format("{}/{} would not start again ({})", stopped->name_space, stopped->name, cause),
          "remove the cordon or the taint, or restore the labels or the capacity that the pod "
          "needs"});
+  } else if (successor.recreated != nullptr) {
+    if (auto doubt = lost_toleration(next, *successor.recreated, admitted.requests))
+      found.push_back(std::move(*doubt));
   }
   return found;
+}
+
+std::optional<StartObstacle> Successors::lost_toleration(PodRules pod, const PodRules& recreated,
+                                                         const Resources& raised) {
+  if (!node_index_.contains(pod.node)) return std::nullopt;
+  const Taint* taint =
+      untolerated_taint(places_.nodes[node_index_.at(pod.node)], recreated.tolerations);
+  pod.tolerations = recreated.tolerations;
+  if (taint == nullptr || placement_failure(pod, raised).empty()) return std::nullopt;
+  return StartObstacle{
+      StartObstacle::Stage::Scheduling,
+      fmt::format("a webhook makes {}/{} tolerate the taint {} again, which its template does not",
+                  pod.name_space, pod.name, taint->key)};
 }
 
 Successors::Admitted Successors::admit(const Workload& workload) {

@@ -12,12 +12,14 @@
 //  4. The filters of kube-scheduler look for a node, with the requests from the first stage.
 //
 // Webhooks are not run. If the running pods have a setting that their template lacks, a webhook is
-// assumed to add it again.
+// assumed to add it again. For a toleration that assumption is stated, because one can also be
+// added to a running pod by hand.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -43,6 +45,8 @@ struct Successor {
   const Workload* workload = nullptr;  ///< null if it is not known, or if nothing restricts it
   /// The stopped pod. Null if it is not known, or if a Scheduler follows it through a plan.
   const PodRules* stopped = nullptr;
+  /// What its controller builds instead. Null if it is not known.
+  const PodRules* recreated = nullptr;
 };
 
 struct StartObstacle {
@@ -74,6 +78,10 @@ class Successors {
   [[nodiscard]] std::vector<std::size_t> neighbours_of(std::size_t node) const;
   /// Why no node accepts the pod; empty if one does.
   std::string placement_failure(const PodRules& stopped, const Resources& raised);
+
+  /// The assumption about a toleration that `pod` cannot do without, but that `recreated` lacks.
+  std::optional<StartObstacle> lost_toleration(PodRules pod, const PodRules& recreated,
+                                               const Resources& raised);
 
   SchedulingState places_;  ///< only the nodes and the namespaces
   std::map<std::string, std::size_t> node_index_;

@@ -191,6 +191,35 @@ class Placement(SuccessorTest):
             limit(cluster, defaultRequest={"cpu": cpus})
             self.assert_outages(cluster, verdict)
 
+    def test_a_default_request_counts_for_an_edit(self):
+        for kind in (Fdb, Tidb):
+            for size, verdicts in (("1Gi", ["safe"]), ("200Gi", ["blocked", "unsafe"])):
+                cluster = self.cluster(kind)
+                for node in cluster.of_kind("Node"):
+                    node["status"]["allocatable"]["ephemeral-storage"] = "100Gi"
+                limit(cluster, defaultRequest={"ephemeral-storage": size})
+                for is_plugin in (False, True):
+                    self.assertIn(self.ask(cluster, "plan", *cluster.restart, is_plugin=is_plugin)[0], verdicts, (cluster.db, size, is_plugin))
+
+    def test_only_the_running_pod_tolerates_the_taint(self):
+        for kind in (Fdb, Tidb):
+            cluster = self.cluster(kind)
+            tie_volumes(cluster, "openebs.io/nodename")
+            own_node(cluster)["spec"]["taints"] = [TAINT]
+            for pod in cluster.of_kind("Pod"):
+                pod["spec"]["tolerations"] = [{"key": "retired", "operator": "Exists"}]
+            self.assert_outages(cluster, "unchecked")
+            self.assertIn("A-TOLERATION", self.ask(cluster, *self.outages(cluster)[0])[1])
+
+    def test_the_template_selects_other_nodes_than_the_running_pod(self):
+        for kind in (Fdb, Tidb):
+            cluster = self.cluster(kind)
+            selector = {"nodeSelector": {"disk": "nvme"}}
+            cluster.resource["spec"] |= selector if kind is Tidb else {"processes": {"general": {"podTemplate": {"spec": selector | {"containers": []}}}}}
+            for statefulset in cluster.of_kind("StatefulSet"):
+                statefulset["spec"].setdefault("template", {}).setdefault("spec", {}).update(selector)
+            self.assertIn("B-NODE", self.ask(cluster, *self.outages(cluster)[0])[1], cluster.db)
+
     def test_an_edit_can_add_the_toleration(self):
         cluster = self.cluster()
         tie_volumes(cluster, "openebs.io/nodename")

@@ -16,6 +16,8 @@
 #include "fdb/simulation/operator/pods.hpp"
 #include "fdb/simulation/operator/spread.hpp"
 #include "fdb/simulation/world.hpp"
+#include "kube/limit_range.hpp"
+#include "operators/input/object_health.hpp"
 #include "operators/plan/volume_gaps.hpp"
 
 namespace ballast::fdb {
@@ -81,7 +83,11 @@ kube::PodRules operator_pod(const World& world, const ClusterSpec& spec,
   const ProcessSettings& settings = spec.processes[index(group.process_class)];
   const auto pod_spec = doc::parse_json(settings.pod.canonical, "");
   kube::PodRules pod;
-  if (pod_spec && !pod_spec->empty()) pod = kube::read_pod_rules(pod_spec->front());
+  if (pod_spec && !pod_spec->empty()) {
+    pod = kube::read_pod_rules(pod_spec->front());
+    if (const auto& health = world.snapshot->object_health; health && health->admission)
+      kube::add_default_requests(pod.requests, pod_spec->front(), health->admission->limit_ranges);
+  }
   pod.name = group.pod->name;
   pod.name_space = world.snapshot->name_space;
   pod.group = name(group.process_class);

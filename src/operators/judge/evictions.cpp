@@ -47,8 +47,9 @@ Conditions stranded_pods(const State& state, Purpose purpose) {
 }
 
 CodedText assumption_of(const kube::StartObstacle& obstacle) {
-  return {obstacle.stage == kube::StartObstacle::Stage::Quota ? "A-QUOTA" : "A-LIMIT-RANGE",
-          obstacle.text};
+  using Stage = kube::StartObstacle::Stage;
+  if (obstacle.stage == Stage::Scheduling) return {"A-TOLERATION", obstacle.text};
+  return {obstacle.stage == Stage::Quota ? "A-QUOTA" : "A-LIMIT-RANGE", obstacle.text};
 }
 
 }  // namespace ballast::judge

@@ -115,11 +115,15 @@ void OutageJudge::check_successors(const NameSet& nodes) {
 
   for (std::size_t database = 0; database < facts_.size(); ++database) {
     const DatabaseFacts& facts = facts_[database];
+    const auto recreated = pool_.databases[database]->recreated_pods();
     for (const judge::Pod& pod : facts.diagnosis.pods) {
       if (!nodes.contains(pod.node) || pod.is_leaving) continue;
+      const auto next = recreated.find(pod.id);
       const auto stopped = evicted.extract({facts.name_space, pod.name});
       append_all(doubts_[{database, pod.node}],
-                 check({pod.workload.get(), stopped ? stopped.mapped() : nullptr}, pod.node));
+                 check({pod.workload.get(), stopped ? stopped.mapped() : nullptr,
+                        next != recreated.end() ? &next->second.rules : nullptr},
+                       pod.node));
     }
   }
 

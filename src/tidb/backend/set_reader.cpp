@@ -338,8 +338,9 @@ SetSpec read_set(const RawCluster& cluster, const RawSet& set, NameStyle style, 
 
 namespace {
 
-Placement placement_from(kube::PodRules pod) {
+Placement placement_from(kube::PodRules pod, const Tree& manifest) {
   Placement placement;
+  placement.pod_spec = std::make_shared<const Tree>(value_at(manifest, {"spec"}));
   placement.node_selector = pod.node_selector;
   for (const kube::NodeTerm& term : pod.node_terms) placement.node_terms.push_back(term.labels);
   for (const kube::PodTerm& term : pod.anti_affinity)
@@ -389,7 +390,7 @@ Placement component_placement(const Tree& component, const RawCluster& cluster, 
       component_pod(name_of(set.component), component, is_own_cluster ? set.name : cluster.name);
   kube::PodRules pod = read_component_pod(value_at(manifest, {"spec"}), set.component);
   pod.labels = kube::read_texts(component.find("labels"));
-  Placement placement = placement_from(std::move(pod));
+  Placement placement = placement_from(std::move(pod), manifest);
 
   const std::string name(name_of(set.component));
   const Tree* data_class = component.find("storageClassName");
@@ -418,7 +419,7 @@ Placement group_placement(const Tree& spec, const SetSpec& set) {
   pod.labels = kube::read_texts(spec.at({"overlay", "pod", "metadata", "labels"}));
   if (spec.at({"overlay", "volumeClaims"}) != nullptr)
     pod.unchecked.emplace_back("overlay.volumeClaims");
-  Placement placement = placement_from(std::move(pod));
+  Placement placement = placement_from(std::move(pod), manifest);
   set_main_requests(placement, set.placement.cpu_milli, set.placement.memory_bytes);
   for (const Tree& volume : items_of(spec.find("volumes"))) {
     if (text_at(volume, {"name"}) == "data") continue;

@@ -60,6 +60,8 @@ struct Placement {
   std::int64_t extra_memory_bytes = 0;
   /// The claim templates that SetSpec::storage_class and storage_bytes do not describe.
   std::vector<kube::ClaimRequest> claims{};
+  /// The PodSpec that `pod` was read from, because a LimitRange has defaults for each container.
+  std::shared_ptr<const doc::Tree> pod_spec{};
 };
 
 /// v2: nodes that carry all of the labels, and how many instances they get for each of another

@@ -14,8 +14,10 @@
 
 #include "core/contains.hpp"
 #include "core/find.hpp"
+#include "kube/limit_range.hpp"
 #include "kube/quantity.hpp"
 #include "kube/scheduling_state.hpp"
+#include "operators/input/object_health.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/model/spec.hpp"
 
@@ -88,6 +90,16 @@ void pin_to_topology(const SetSpec& set, const Machine& node, kube::PodRules& po
   }
 }
 
+std::vector<doc::Tree> limit_ranges_of(const Live& live) {
+  if (!live.object_health || !live.object_health->admission) return {};
+  return live.object_health->admission->limit_ranges;
+}
+
+void add_defaults(const SetSpec& set, const std::vector<doc::Tree>& ranges, kube::PodRules& pod) {
+  if (set.placement.pod_spec)
+    kube::add_default_requests(pod.requests, *set.placement.pod_spec, ranges);
+}
+
 std::string topology_key_of(const ClusterSpec& cluster) {
   return cluster.topology_key.empty() ? "kubernetes.io/hostname" : cluster.topology_key;
 }
@@ -126,6 +138,7 @@ std::map<std::string, kube::RecreatedPod> recreated_pods(const Input& input) {
   // Other databases on the same nodes have sets of the same names.
   const std::string owner = fmt::format("@{}/{}", namespace_of(input), cluster.name);
 
+  const std::vector<doc::Tree> ranges = limit_ranges_of(input.live);
   std::map<std::string, kube::RecreatedPod> pods;
   for (const LiveSet& set : all_sets(input.live)) {
     const auto policy = scheduling_policy(set.spec, std::ssize(all_pods(input.live, set.component)),
@@ -135,6 +148,7 @@ std::map<std::string, kube::RecreatedPod> recreated_pods(const Input& input) {
       kube::PodRules rules = pod_rules(set.spec, namespace_of(input), pod.name);
       rules.node = pod.node;
       rules.group += owner;
+      add_defaults(set.spec, ranges, rules);
       add_operator_labels(set.spec, cluster.name, profile, cluster.form == Form::Hetero, rules);
       if (const Machine* node = find_by(input.live.nodes, pod.node, &Machine::name))
         pin_to_topology(set.spec, *node, rules);
@@ -152,6 +166,7 @@ Capacity::Capacity(const Input& input)
       topology_key_(topology_key_of(input.desired)),
       cluster_(input.desired.name),
       namespace_(namespace_of(input)),
+      limit_ranges_(limit_ranges_of(input.live)),
       scheduler_(input.live.nodes.empty() ? kube::SchedulingState()
                                           : scheduling_state(input.live, namespace_),
                  namespace_) {
@@ -186,6 +201,7 @@ kube::PodRules Capacity::pod_of(const SetSpec& set, const std::string& name) con
     for (kube::ClaimRequest& claim : pod.claims) claim.name += " (new)";
   }
   add_operator_labels(set, cluster_, profile_, is_heterogeneous_, pod);
+  add_defaults(set, limit_ranges_, pod);
   return pod;
 }
 

@@ -77,6 +77,7 @@ class Capacity {
   std::string topology_key_;
   std::string cluster_;
   std::string namespace_;
+  std::vector<doc::Tree> limit_ranges_;
   kube::Scheduler scheduler_;
   std::set<std::string> renewed_;  ///< the pods whose PVCs were deleted
 };
