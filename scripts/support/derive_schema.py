@@ -35,8 +35,10 @@ PATTERN_WORDS = {
 def constraints(node: Node) -> Node:
     if node.get("x-kubernetes-int-or-string"):
         return {}
-    kept = {key: node[key] for key in LIMITS if node.get(key, 0) != 0}
-    kept |= {"x-expected": words for start, words in PATTERN_WORDS.items() if node.get("pattern", "").startswith(start)}
+    kept: Node = {key: node[key] for key in LIMITS if node.get(key, 0) != 0}
+    for start, words in PATTERN_WORDS.items():
+        if node.get("pattern", "").startswith(start):
+            kept["x-expected"] = words
     if node.get("x-kubernetes-list-type") == "set":
         kept["x-kubernetes-list-type"] = "set"
     if rules := node.get("x-kubernetes-validations"):
@@ -47,7 +49,7 @@ def constraints(node: Node) -> Node:
 def scalar(node: Node) -> Node:
     if node.get("x-kubernetes-int-or-string"):
         return {"x-kubernetes-int-or-string": True} | ({"format": "quantity"} if "KMGTPE" in node.get("pattern", "") else {})
-    kept = {key: node[key] for key in ("type", "enum", "minimum", "maximum") if key in node}
+    kept: Node = {key: node[key] for key in ("type", "enum", "minimum", "maximum") if key in node}
     # A default can complete the key of a list item, as TCP does for a port.
     if node.get("type") == "string" and node.get("default"):
         kept["default"] = node["default"]

@@ -134,6 +134,12 @@ std::string short_path(const std::string& path) {
   if (const std::size_t at = bare.find(kParameters); at != std::string::npos)
     return bare.substr(at + kParameters.size());
   std::size_t dot = bare.rfind('.', bare.size() - kTelling);
+  // The name of a list item can have dots, as in "sysctls[net.core.somaxconn]".
+  if (const std::size_t bracket = bare.find_last_of("[]", dot);
+      dot != std::string::npos && bracket != std::string::npos && bare[bracket] == '[') {
+    dot = bare.rfind('.', bracket);
+    return dot == std::string::npos ? bare : bare.substr(dot + 1);
+  }
   // The end of a key's domain is no help, as in "com/restartedAt".
   if (const std::size_t next = bare.find_first_of("./", dot + 1);
       next != std::string::npos && bare[next] == '/' && dot != std::string::npos)

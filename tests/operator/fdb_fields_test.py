@@ -21,10 +21,10 @@ import subprocess
 import sys
 import tempfile
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "support"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import schema_files
 
+HERE = pathlib.Path(__file__).resolve().parent
 SCHEMA = schema_files.specs("fdb")["FoundationDBCluster"]
 SKIPPED = 77
 BASE = {"version": "7.3.63", "processCounts": {"storage": 3, "log": 3, "stateless": -1}}

@@ -286,7 +286,7 @@ inline std::string groups_of(const Groups& groups, bool constrained) {
           "2Gi}}\n{}",
           kKinds[c], group.name, group.replicas,
           c == 2 ? fmt::format("  maxSurge: {}\n", group.surge) : "", group.version, group.cpu,
-          c == 2 ? "" : "      volumes: [{name: data, storage: 10Gi}]\n");
+          c == 2 ? "" : "      volumes: [{name: data, mounts: [{type: data}], storage: 10Gi}]\n");
     }
   }
   return text;

@@ -287,16 +287,22 @@ class DesiredReader {
     if (found.empty()) return {};
     const std::string waiver =
         acceptance(capture_.index.name_space, capture_.label(), kSchemaFinding);
-    if (contains(options_.accepted, waiver)) {
+    // Kubernetes itself judges these, so no newer CRD can admit them.
+    const auto fundamental = filtered(found, [](const operators::Violation& one) {
+      return one.kind == operators::Violation::Kind::Stray || one.path.starts_with("metadata.");
+    });
+    if (fundamental.empty() && contains(options_.accepted, waiver)) {
       append_once(capture_.accepted, std::string(kSchemaFinding));
       return {};
     }
     // A misspelled key is also a missing one, and its own line is the useful one.
-    const operators::Violation& first =
-        *std::ranges::min_element(found, {}, &operators::Violation::kind);
-    return fail(visible(fmt::format(
-                    "{}: {} ({}if your CRD is newer, accept {})", first.path, first.message,
-                    found.size() > 1 ? fmt::format("1 of {} errors; ", found.size()) : "", waiver)),
+    const operators::Violation& first = *std::ranges::min_element(
+        fundamental.empty() ? found : fundamental, {}, &operators::Violation::kind);
+    std::vector<std::string> remarks;
+    if (found.size() > 1) remarks.push_back(fmt::format("1 of {} errors", found.size()));
+    if (fundamental.empty()) remarks.push_back("if your CRD is newer, accept " + waiver);
+    return fail(visible(fmt::format("{}: {}{}", first.path, first.message,
+                                    remarks.empty() ? "" : " (" + join(remarks, "; ") + ")")),
                 Origins().source_place(manifest, first.place));
   }
 

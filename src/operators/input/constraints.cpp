@@ -195,9 +195,10 @@ std::vector<Violation> unmet_constraints(const doc::Tree& value, const Schema& s
     found.push_back(
         {Violation::Kind::Size, path, std::move(problem), value.place(), FreeText(value.text())});
   } else if (const std::string valid = expected_value(value, schema); !valid.empty()) {
+    // The type is right, so a value that may not be shown leaves nothing to say.
+    const std::string seen = is_quotable(value.text()) ? ", found " + described_value(value) : "";
     found.push_back({Violation::Kind::Value, path,
-                     fmt::format("expected {}, found {}{}", valid, described_value(value),
-                                 value_advice(value, schema)),
+                     fmt::format("expected {}{}{}", valid, seen, value_advice(value, schema)),
                      value.place(), FreeText(value.text())});
   }
   add_duplicates(value, schema, path, found);

@@ -126,9 +126,10 @@ std::vector<std::string_view> switched_fields(const SetSpec& before, const SetSp
 }
 
 /// The set's own mapping with its `config` parsed, and with the effective value of each of `keys`.
-doc::Tree fields_of(const SetSpec& spec, std::span<const std::string_view> keys) {
+doc::Tree fields_of(SetSpec spec, std::span<const std::string_view> keys) {
+  if (const doc::Tree config = config_of(spec); config.is_map())
+    edit_fields(spec, [&](doc::Tree& own) { own.set("config", config); });
   doc::Tree fields = *spec.block;
-  if (const doc::Tree config = config_of(spec); config.is_map()) fields.set("config", config);
   for (const std::string_view key : keys) fields.set(key, value_at(*spec.merged_block, {key}));
   return fields;
 }

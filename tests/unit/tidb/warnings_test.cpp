@@ -58,7 +58,8 @@ TEST_CASE("warnings about what the files say") {
              "image: \"i:v1\"}]\n")
             .contains("W-NO-DEFAULT"));
   CHECK(said(cluster_object(kAll), cluster_object(kAll + "  paused: true\n")).contains("W-PAUSED"));
-  CHECK_FALSE(said(cluster_object(kAll), cluster_object(kAll + "  tiflash: {replicas: 1}\n"))
+  CHECK_FALSE(said(cluster_object(kAll),
+                   cluster_object(kAll + "  tiflash: {replicas: 1, storageClaims: []}\n"))
                   .contains("W-NOT-PLANNED"));
   const std::string suspended =
       with(kAll, "{replicas: 2", "{suspendAction: {suspendStatefulSet: true}, replicas: 2");
