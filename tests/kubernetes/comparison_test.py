@@ -250,6 +250,8 @@ class Comparison(ReadOnlyTest):
         self.assertEqual(self.offline([newer], [edited(newer, "spec.tikv.replicas", 4)])[0], 0)
         self.assertEqual(self.offline([tidb("shop")], [newer], "--accept=db/tc/shop=schema"), [0, "tc/shop unchecked"])
         self.assertEqual((self.rows[0]["accepted"], "desired.json" in self.output), (["schema"], False))
+        mislabelled = edited(tidb("shop"), "metadata.labels", {"team": "a b"})
+        self.assertEqual(self.offline([tidb("shop")], [mislabelled], "--accept=db/tc/shop=schema"), [1, "tc/shop error"])
         self.assertEqual(self.offline([tidb("shop", tikv="many")], [tidb("shop")]), [0, "tc/shop unchecked"])
         self.assertEqual(self.offline([tidb("shop", tikv="many")], [tidb("shop", tikv="more")]), [1, "tc/shop error"])
 

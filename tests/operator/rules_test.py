@@ -86,7 +86,8 @@ def plan_of(rule, kind, example):
         for option, document in documents.items():
             (directory / option).write_text(json.dumps(document))
         tool = "hfdb" if kind == "FoundationDBCluster" else "htidb"
-        return tool, harness.plan(tool, "plan", *(f"--{option}={option}" for option in documents), *rule["options"].split(), cwd=directory)
+        return tool, harness.plan(tool, "plan", *(f"--{option}={option}" for option in documents), *rule["options"].split(), cwd=directory,
+                                  status=(0, 1, 3))
 
 
 def coverages(plan, patterns):
@@ -120,6 +121,7 @@ def problem_of(rule, tool, plan, must_fail):
 
 def problems_of(rule):
     unproven = set(rule["fields"].split())
+    unplanned = set(rule["failing"].split("\n"))
     for kind in DATABASES if rule["sample"] == "Pod" else [parsed(rule["before"]).get("kind", rule["sample"])]:
         for example, must_fail in [*((line, True) for line in rule["failing"].split("\n")), (rule["passing"], False)]:
             try:
@@ -127,12 +129,19 @@ def problems_of(rule):
             except (AssertionError, yaml.YAMLError) as error:
                 yield f"{kind} with {example}: {error}"
                 continue
+            if plan["kind"] == "error":
+                # Some CRDs reject a mistake before its pod exists. The example must then reach the rule through another CRD.
+                if not (must_fail and {one["code"] for one in plan["errors"]} <= {"E015", "F009"}):
+                    yield f"{kind} with {example}: {plan['message']}"
+                continue
+            unplanned.discard(example)
             # A TidbCluster has only some of the fields of a pod.
             if rule["sample"] == "Pod" and kind == "TidbCluster" and any(one["code"] == "W-UNKNOWN-KEY" for one in plan.get("warnings", [])):
                 print(f"{rule['name']}: a TidbCluster has no field for {example}")
             elif problem := problem_of(rule, tool, plan, must_fail):
                 yield f"{kind} with {example}: {problem}"
             unproven -= {pattern for pattern in unproven if must_fail and coverages(plan, [pattern])}
+    yield from (f"every CRD rejects {example}" for example in sorted(unplanned))
     yield from (f"it covers {pattern}, but no failing example changes that field" for pattern in sorted(unproven))
 
 
