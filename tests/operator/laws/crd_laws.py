@@ -142,7 +142,8 @@ def harmless_change(case: FieldCase, draw: Random) -> Iterator[Trial]:
     operator, keys = case.base.operator, {field.name.split(".")[-1] for field, _ in case.settings}
     may_restart = case.trouble == "healthy" and case.settings[0][0].part not in NEEDS_RESTART
     names = [name for name in HARMLESS[operator] if name.split(".")[-1] not in keys and (may_restart or not RESTARTS.fullmatch(name))]
-    for change in case.changes:
+    # The edit may itself set the only field that is harmless in this database.
+    for change in case.changes if names else ():
         name = draw.choice(names)
         alone = change.database.plan(case.work, change.desired)
         both = change.database.plan(case.work, with_harmless(operator, change.desired, name))
