@@ -54,9 +54,9 @@ TEST_CASE("a violation names the field and what the CRD expects") {
   CHECK(fdb("{routing: {dnsDomain: ''}}") ==
         "spec.routing.dnsDomain: expected at least 1 character, found 0");
   CHECK(fdb("{configMap: {binaryData: {a: YQ==, b: hunter2}}}") ==
-        "spec.configMap.binaryData.b: expected base64, found a string");
+        "spec.configMap.binaryData.b: expected base64");
   CHECK(group("version: hunter2") ==
-        "spec.template.spec.version: expected a semantic version such as v8.5.2, found a string");
+        "spec.template.spec.version: expected a semantic version such as v8.5.2");
 }
 
 TEST_CASE("the keys of a list are unique, after their defaults are filled in") {
