@@ -2,9 +2,8 @@
 // The calls of the user's kubectl.
 #pragma once
 
-#include <tl/expected.hpp>
-
 #include <chrono>
+#include <expected>
 #include <functional>
 #include <map>
 #include <optional>

@@ -2,12 +2,11 @@
 // Files to a snapshot and a wish.
 #pragma once
 
+#include <expected>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
-
-#include <tl/expected.hpp>
 
 #include "doc/tree.hpp"
 #include "fdb/model/cluster.hpp"

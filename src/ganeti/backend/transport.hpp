@@ -2,9 +2,8 @@
 // HTTP requests, and the errors of the operating system.
 #pragma once
 
-#include <tl/expected.hpp>
-
 #include <chrono>
+#include <expected>
 #include <string>
 #include <string_view>
 

@@ -2,8 +2,7 @@
 // The start of a run, and its output streams.
 #pragma once
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <span>
 #include <string>
 #include <string_view>

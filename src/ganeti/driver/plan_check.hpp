@@ -2,9 +2,9 @@
 // A plan that was made earlier, held against a snapshot of today.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "ballast/plan.hpp"

@@ -2,8 +2,7 @@
 // The tables of nodes, instances and steps.
 #pragma once
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <optional>
 #include <span>
 #include <string>

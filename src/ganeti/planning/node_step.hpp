@@ -2,8 +2,7 @@
 // Steps for nodes, and for instances that leave one for a while.
 #pragma once
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <utility>
 #include <vector>
 

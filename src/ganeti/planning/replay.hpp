@@ -2,8 +2,7 @@
 // The replay of a plan on a snapshot.
 #pragma once
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <map>
 #include <optional>
 #include <set>
