@@ -478,7 +478,7 @@ class Summariser {
     const auto fill_text = [](const NodeFill& fill) {
       return fill.node.empty() ? "none" : fmt::format("{} % ({})", fill.percent, fill.node);
     };
-    for (const Fullest& one : fullest_nodes(plan_)) {
+    for (const Fullest& one : fullest_nodes(plan_, MemoryUse::Allocated)) {
       out_.fullest.push_back(
           fill_text(one.before) == fill_text(one.after)
               ? fmt::format("{}: stays at {}", one.resource, fill_text(one.after))

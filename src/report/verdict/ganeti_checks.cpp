@@ -247,7 +247,7 @@ void check_storage_units(Findings& found) {
 
 void check_headroom(Findings& found) {
   constexpr int kNearlyFull = ganeti::kNearlyFullPercent;
-  const std::vector<Fullest> fullest = fullest_nodes(found.plan);
+  const std::vector<Fullest> fullest = fullest_nodes(found.plan, MemoryUse::Allocated);
   if (fullest.empty() && contains(found.plan.warnings, "NEARLY_FULL", &plan::Warning::code))
     found.fail("a storage unit is nearly full").is_preexisting = true;
   for (const Fullest& one : fullest) {

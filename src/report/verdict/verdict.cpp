@@ -529,10 +529,14 @@ std::string sums_of_stages(const plan::Plan& procedure, bool finishes) {
 namespace {
 
 void note_fill(const std::string& resource, const std::string& node, const Value* value,
-               NodeFill Fullest::* side, std::vector<Fullest>& all) {
+               NodeFill Fullest::* side, std::vector<Fullest>& all,
+               const Value* reserve = nullptr) {
   const auto gauge = value == nullptr ? std::nullopt : gauge_of(*value);
   if (!gauge || gauge->total <= 0) return;
-  const double percent = 100 * static_cast<double>(gauge->used) / static_cast<double>(gauge->total);
+  auto used = static_cast<double>(gauge->used);
+  if (const auto* bytes = reserve == nullptr ? nullptr : reserve->get<std::int64_t>())
+    used += static_cast<double>(*bytes);
+  const double percent = 100 * used / static_cast<double>(gauge->total);
   Fullest* known = find_by(all, resource, &Fullest::resource);
   NodeFill& fullest =
       (known == nullptr ? all.emplace_back(Fullest{resource, {}, {}}) : *known).*side;
@@ -540,12 +544,14 @@ void note_fill(const std::string& resource, const std::string& node, const Value
   if (fullest.node.empty() || fill.percent > fullest.percent) fullest = fill;
 }
 
-void note_fills(const Value& nodes, NodeFill Fullest::* side, std::vector<Fullest>& all) {
+void note_fills(const Value& nodes, MemoryUse use, NodeFill Fullest::* side,
+                std::vector<Fullest>& all) {
   const auto* map = nodes.get<ValueMap>();
   if (map == nullptr) return;
   for (const auto& [name, node] : *map) {
     if (node.find("offline") != nullptr) continue;
-    note_fill("memory", name, node.find("memory_bytes"), side, all);
+    note_fill("memory", name, node.find("memory_bytes"), side, all,
+              use == MemoryUse::WithReserve ? node.find("memory_reserved_bytes") : nullptr);
     const Value* storage = node.find("storage_bytes");
     if (const auto* units = storage == nullptr ? nullptr : storage->get<ValueMap>()) {
       for (const auto& [unit, gauge] : *units) note_fill(unit, name, &gauge, side, all);
@@ -564,11 +570,11 @@ bool has_storage_units(const plan::Plan& plan) {
          });
 }
 
-std::vector<Fullest> fullest_nodes(const plan::Plan& plan) {
+std::vector<Fullest> fullest_nodes(const plan::Plan& plan, MemoryUse use) {
   std::vector<Fullest> all;
   if (plan.steps.empty() || plan.before == plan.after) return all;
-  note_fills(plan.before, &Fullest::before, all);
-  note_fills(plan.after, &Fullest::after, all);
+  note_fills(plan.before, use, &Fullest::before, all);
+  note_fills(plan.after, use, &Fullest::after, all);
   std::erase_if(all, [](const Fullest& one) { return one.after.node.empty(); });
   return all;
 }

@@ -104,8 +104,11 @@ struct Fullest {
 
 bool has_storage_units(const plan::Plan& plan);
 
+/// Which memory of a node counts as used.
+enum class MemoryUse : std::uint8_t { Allocated, WithReserve };
+
 /// Offline nodes are left out. Empty if the plan leaves all nodes as they are.
-std::vector<Fullest> fullest_nodes(const plan::Plan& plan);
+std::vector<Fullest> fullest_nodes(const plan::Plan& plan, MemoryUse use);
 
 // Pieces of English that the verdict, the outline and the margins share.
 
