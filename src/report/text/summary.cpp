@@ -475,10 +475,14 @@ class Summariser {
   }
 
   void add_fullest() {
+    // The headline of such a plan already says what is fullest.
+    const Value* aim = plan_.options.find("minimize");
+    if (aim != nullptr && *aim == Value("cost")) return;
+
     const auto fill_text = [](const NodeFill& fill) {
       return fill.node.empty() ? "none" : fmt::format("{} % ({})", fill.percent, fill.node);
     };
-    for (const Fullest& one : fullest_nodes(plan_, MemoryUse::Allocated)) {
+    for (const Fullest& one : fullest_nodes(plan_, MemoryUse::WithReserve)) {
       out_.fullest.push_back(
           fill_text(one.before) == fill_text(one.after)
               ? fmt::format("{}: stays at {}", one.resource, fill_text(one.after))

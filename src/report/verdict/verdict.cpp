@@ -550,8 +550,12 @@ void note_fills(const Value& nodes, MemoryUse use, NodeFill Fullest::* side,
   if (map == nullptr) return;
   for (const auto& [name, node] : *map) {
     if (node.find("offline") != nullptr) continue;
-    note_fill("memory", name, node.find("memory_bytes"), side, all,
-              use == MemoryUse::WithReserve ? node.find("memory_reserved_bytes") : nullptr);
+    if (use == MemoryUse::WithReserve) {
+      note_fill("memory with its N+1 reserve", name, node.find("memory_bytes"), side, all,
+                node.find("memory_reserved_bytes"));
+    } else {
+      note_fill("allocated memory", name, node.find("memory_bytes"), side, all);
+    }
     const Value* storage = node.find("storage_bytes");
     if (const auto* units = storage == nullptr ? nullptr : storage->get<ValueMap>()) {
       for (const auto& [unit, gauge] : *units) note_fill(unit, name, &gauge, side, all);
