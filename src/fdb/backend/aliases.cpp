@@ -17,6 +17,7 @@
 #include "doc/tree.hpp"
 #include "fdb/backend/crd.hpp"
 #include "fdb/backend/readers.hpp"
+#include "fdb/model/custom_parameter.hpp"
 #include "fdb/model/releases.hpp"
 #include "kube/quantity.hpp"
 
@@ -170,8 +171,8 @@ void assign_parameter(Tree& spec, const std::string& process_class, const std::s
   const std::string item = fmt::format("{}={}", name, is_text ? parsed->front().text() : value);
 
   std::vector<Tree> items = items_of(spec.at({"processes", process_class, "customParameters"}));
-  auto place =
-      std::ranges::find(items, name, [](const Tree& one) { return parameter_name(one.text()); });
+  auto place = std::ranges::find(items, name,
+                                 [](const Tree& one) { return split_parameter(one.text()).name; });
   const bool is_removal = value.empty() || value == "null";
   if (place == items.end() && is_removal) return;
   if (place != items.end()) place = items.erase(place);

@@ -17,6 +17,7 @@
 #include "core/value_types.hpp"
 #include "doc/access.hpp"
 #include "fdb/backend/readers.hpp"
+#include "fdb/model/custom_parameter.hpp"
 #include "fdb/model/spec.hpp"
 #include "operators/input/schema.hpp"
 
@@ -129,13 +130,13 @@ void check_parameter(const Tree& parameter, const std::string& path,
   const auto reject = [&](std::string_view why) {
     errors.add("F010", path, fmt::format("{}: {}", quoted_parameter(text), why), parameter.place());
   };
-  const auto equals = std::ranges::count(text, '=');
-  if (equals == 0)
+  const CustomParameter parts = split_parameter(text);
+  if (!parts.value)
     return reject("expected NAME=VALUE; a parameter without a value crashes the operator");
   if (text.starts_with('-'))
     return reject("expected no leading dash; the operator adds two, and fdbserver would not start");
   // The operator rejects these names with hyphens, but fdbmonitor also takes them with underscores.
-  std::string name = parameter_name(text);
+  std::string name(parts.name);
   if (is_monitor_option(name)) return;
   std::ranges::replace(name, '_', '-');
   if (is_monitor_option(name)) {

@@ -54,9 +54,6 @@ void drop_removed_keys(doc::Tree& current, const doc::Tree& desired, const opera
 void sort_unknown_fields(const doc::Tree& current, const doc::Tree& desired,
                          const operators::Crd& crd, bool is_accepted, Cluster& cluster);
 
-/// The name of a custom parameter, without the spaces that the operator trims.
-std::string parameter_name(std::string_view parameter);
-
 /// Whether the operator reserves this parameter name for fdbmonitor.
 bool is_monitor_option(std::string_view name);
 

@@ -11,6 +11,7 @@
 #include "core/value_types.hpp"
 #include "fdb/backend/crd.hpp"
 #include "fdb/backend/readers.hpp"
+#include "fdb/model/custom_parameter.hpp"
 #include "fdb/model/releases.hpp"
 #include "kube/quantity.hpp"
 
@@ -182,7 +183,7 @@ void check_parameters(MapReader& reader) {
   reader.texts("customParameters", parameters);
   std::vector<std::string> names;
   for (std::size_t i = 0; i < parameters.size(); ++i) {
-    const std::string parameter = parameter_name(parameters[i]);
+    const std::string parameter(split_parameter(parameters[i]).name);
     const auto reject = [&](const char* why) {
       reader.complain("F010", reader.value("customParameters").items()[i], "customParameters",
                       quoted_parameter(parameters[i]) + ": " + why);
@@ -211,10 +212,9 @@ Entry read_entry(MapReader reader) {
 
 /// The operator trims the name and the value, and drops what follows a second equals sign.
 std::string trimmed_parameter(const Tree& item) {
-  const std::string& text = item.text();
-  const auto equals = text.find('=');
-  if (equals == std::string::npos) return text;
-  return parameter_name(text) + "=" + parameter_name(text.substr(equals + 1));
+  const auto [name, value] = split_parameter(item.text());
+  if (!value) return item.text();
+  return std::string(name).append("=").append(split_parameter(*value).name);
 }
 
 ProcessSettings settings_of(const Entry& own, const Entry& general, const ClusterSpec& cluster,
@@ -231,10 +231,6 @@ ProcessSettings settings_of(const Entry& own, const Entry& general, const Cluste
 }
 
 }  // namespace
-
-std::string parameter_name(std::string_view parameter) {
-  return std::string(trimmed(parameter.substr(0, parameter.find('='))));
-}
 
 bool is_monitor_option(std::string_view name) { return contains(kReserved, name); }
 
@@ -288,8 +284,8 @@ void read_processes(const doc::Tree* processes, ClusterSpec& spec, const ReadCon
 
 std::string quoted_parameter(std::string_view text) {
   if (!has_free_text(classified("customParameters", ValueList{text}))) return quoted(text);
-  const std::string_view name = trimmed(text.substr(0, text.find('=')));
-  return name.find_first_of(": ") == std::string_view::npos ? quoted(name) : "the parameter";
+  const CustomParameter parameter = split_parameter(text);
+  return parameter.wrong_separator() ? "the parameter" : quoted(parameter.name);
 }
 
 }  // namespace ballast::fdb

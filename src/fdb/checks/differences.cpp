@@ -16,6 +16,7 @@
 #include "doc/access.hpp"
 #include "fdb/model/cluster.hpp"
 #include "fdb/model/counts.hpp"
+#include "fdb/model/custom_parameter.hpp"
 #include "fdb/model/labels.hpp"
 #include "fdb/model/releases.hpp"
 #include "fdb/model/spec.hpp"
@@ -770,17 +771,15 @@ bool has_official_images(const ClusterSpec& spec) {
 
 operators::Configuration server_settings(const ClusterSpec& spec, ProcessClass c) {
   doc::Tree settings = doc::Tree::map();
-  for (const std::string& parameter : spec.of(c).custom_parameters) {
-    // With another separator than "=", the name is unknown, and the rest may be a password.
-    const std::size_t end = std::min(
-        parameter.find_first_of("=: ", parameter.find_first_not_of(' ')), parameter.size());
-    const std::size_t equals = std::min(parameter.find('='), parameter.size());
-    if (trimmed(parameter.substr(end, equals - end)).empty()) {
-      settings.set(parameter.substr(0, equals),
-                   doc::Tree::string(parameter.substr(std::min(equals + 1, parameter.size()))));
-    } else {
-      settings.set(parameter.substr(0, end + 1) + "...", doc::Tree::string(parameter.substr(end)));
+  for (const std::string& text : spec.of(c).custom_parameters) {
+    const CustomParameter parameter = split_parameter(text);
+    std::string name(parameter.name);
+    std::string value(parameter.value.value_or(""));
+    if (const auto separator = parameter.wrong_separator()) {
+      value = trimmed(text).substr(*separator);
+      name.replace(*separator + 1, std::string::npos, "...");
     }
+    settings.set(name, doc::Tree::string(std::move(value)));
   }
   return {operators::Server::Fdbserver, to_string(spec.version), std::move(settings)};
 }

@@ -7,6 +7,7 @@
 #include "core/strings.hpp"
 #include "doc/access.hpp"
 #include "fdb/checks/warnings.hpp"
+#include "fdb/model/custom_parameter.hpp"
 #include "fdb/model/startup.hpp"
 
 namespace ballast::fdb {
@@ -31,7 +32,7 @@ void follow_process(const Process& process, ProcessClass c, Baseline baseline, C
   for (std::size_t start = 0; (start = rest.find(" --")) != std::string_view::npos;) {
     rest.remove_prefix(start + 3);
     const std::string argument(rest.substr(0, rest.find(" --")));
-    const std::string key = argument.substr(0, argument.find('='));
+    const std::string key(split_parameter(argument).name);
     const std::string* variable =
         find_where(stored, [&](const std::string& one) { return one.starts_with(key + "=$"); });
     if (variable != nullptr && baseline == Baseline::Running) {

@@ -9,6 +9,7 @@
 
 #include "core/contains.hpp"
 #include "core/notations.hpp"
+#include "fdb/model/custom_parameter.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -45,11 +46,6 @@ std::string variable_in(std::string_view value) {
   const std::size_t first = value.find_first_not_of('$');
   if (first == std::string_view::npos) return "";
   return std::string(value.substr(first, value.find_last_not_of('$') + 1 - first));
-}
-
-std::string_view parameter_value(std::string_view parameter) {
-  const std::size_t equals = parameter.find('=');
-  return equals == std::string_view::npos ? "" : parameter.substr(equals + 1);
 }
 
 }  // namespace
@@ -266,8 +262,8 @@ std::string zone_variable(const ClusterSpec& spec) {
 std::vector<std::string> configured_variables(const ClusterSpec& spec, ProcessClass c) {
   std::vector<std::string> names = {"FDB_INSTANCE_ID", "FDB_MACHINE_ID", zone_variable(spec)};
   for (const std::string& parameter : spec.of(c).custom_parameters) {
-    if (std::string name = variable_in(parameter_value(parameter)); !name.empty())
-      append_once(names, std::move(name));
+    std::string name = variable_in(split_parameter(parameter).value.value_or(""));
+    if (!name.empty()) append_once(names, std::move(name));
   }
   return names;
 }
