@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "core/collect.hpp"
@@ -178,64 +179,106 @@ Answer undo_from_present(const Query& back, const plan::Plan& saved, const Plann
   return with_own_options(std::move(undo), saved, back.request.selection.sets);
 }
 
+/// Compares the saved edit with the plan that the same inputs give today.
+class EditProgress {
+ public:
+  /// Both arguments must outlive this object.
+  EditProgress(const Query& query, const plan::Plan& today)
+      : query_(query),
+        today_(today),
+        edit_(changes_in(*query.request.saved)),
+        pending_(changes_in(today)) {}
+
+  [[nodiscard]] const Changes& edit() const { return edit_; }
+  [[nodiscard]] const Changes& pending() const { return pending_; }
+
+  [[nodiscard]] bool is_all_pending() const {
+    return std::ranges::all_of(edit_, [&](const auto& one) { return has_change(pending_, one); });
+  }
+
+  /// Whether `change` restores the value that its field had before the saved edit.
+  [[nodiscard]] bool leads_back(const plan::Change& change) const {
+    const plan::Change* saved = find_by(edit_, change.path, &plan::Change::path);
+    if (saved == nullptr) return false;
+    if (has_no_values(*saved)) return !is_unapplied(query_, today_);
+    return plan::equivalent(saved->from, change.to);
+  }
+
+  /// Whether the plan reverts each field of the saved edit that is not pending, and nothing else.
+  [[nodiscard]] bool is_reverted_by(const Answer& undo) const {
+    const Changes undone = undo ? changes_in(undo->plan.value()) : Changes();
+    const auto is_settled = [&](const plan::Change& one) {
+      return has_path(undone, one) || has_path(pending_, one);
+    };
+    return !undone.empty() &&
+           std::ranges::all_of(undone, [&](const auto& one) { return leads_back(one); }) &&
+           std::ranges::all_of(edit_, is_settled);
+  }
+
+ private:
+  const Query& query_;
+  const plan::Plan& today_;
+  Changes edit_;
+  Changes pending_;
+};
+
+/// The edit to the manifests of -f, if they are those from before the saved edit.
+std::optional<Query> edit_to_earlier_manifests(const Query& forward, const EditProgress& progress,
+                                               const Planner& planner) {
+  if (forward.inputs.desired.empty()) return std::nullopt;
+
+  // The recorded assignments would make a part of the saved edit again.
+  Query earlier = forward;
+  earlier.request.selection.sets.clear();
+  const auto leads_back = [&](const plan::Change& one) { return progress.leads_back(one); };
+  if (std::ranges::any_of(progress.pending(), leads_back)) return earlier;
+
+  // The earlier manifests omit an object that the saved edit has added.
+  earlier.inputs.is_accepted = true;
+  if (progress.pending().empty() && progress.is_reverted_by(planner(earlier.as_trial())))
+    return earlier;
+  return std::nullopt;
+}
+
+auto lacks_way_back(std::string_view cause) {
+  return rejection({"", "-",
+                    fmt::format("{}. If the edit is applied, give the earlier manifests with -f. "
+                                "If not, give the new ones",
+                                cause)});
+}
+
+/// Sets each field to the earlier value that the saved plan lists.
+Answer undo_by_saved_values(const Query& forward, const plan::Plan& saved,
+                            const EditProgress& progress, const Planner& planner) {
+  const auto lacks_earlier_value = [](const plan::Change& one) { return has_free_text(one.from); };
+  if (const plan::Change* lost = find_where(progress.edit(), lacks_earlier_value)) {
+    return lacks_way_back(
+        fmt::format("the plan does not have the earlier value of {}, which may be a password",
+                    visible(lost->path)));
+  }
+
+  Query back = forward.without_edit();
+  back.request.selection.sets = assignments_of(reversed(progress.edit()));
+  Answer undo = undo_from_present(back, saved, planner);
+  if (progress.is_reverted_by(undo)) return undo;
+  return lacks_way_back("the saved plan and these inputs do not show the way back");
+}
+
 Answer answer_undo(const Query& query, const Planner& planner) {
   const plan::Plan& saved = *query.request.saved;
-  const Changes edit = changes_in(saved);
-  const Changes way_back = reversed(edit);
-  if (edit.empty() || !query.inputs.peers.empty() || std::get<Undo>(query.request.question).drain)
+  if (changes_in(saved).empty() || !query.inputs.peers.empty() ||
+      std::get<Undo>(query.request.question).drain)
     return undo_in_advance(query, planner);
 
   const Query forward = as_plain_edit(query);
   const Answer today = planner(forward.as_trial());
   if (!today) return undo_in_advance(query, planner);
 
-  const Changes pending = changes_in(today->plan.value());
-  const auto is_pending = [&](const plan::Change& one) { return has_path(pending, one); };
-  const auto leads_back = [&](const plan::Change& one) {
-    const plan::Change* back = find_by(way_back, one.path, &plan::Change::path);
-    if (back != nullptr && has_no_values(*back)) return !is_unapplied(query, today->plan.value());
-    return back != nullptr && plan::equivalent(back->to, one.to);
-  };
-
-  if (!query.inputs.desired.empty()) {
-    // The recorded assignments would make a part of the saved edit again.
-    Query earlier = forward;
-    earlier.request.selection.sets.clear();
-    if (std::ranges::any_of(pending, leads_back)) return undo_from_present(earlier, saved, planner);
-
-    // The earlier manifests omit an object that the saved edit has added.
-    earlier.inputs.is_accepted = true;
-    const Answer whole = planner(earlier.as_trial());
-    const Changes found = whole ? changes_in(whole->plan.value()) : Changes();
-    if (!found.empty() && std::ranges::all_of(found, leads_back) && pending.empty() &&
-        std::ranges::all_of(edit, [&](const auto& one) { return has_path(found, one); }))
-      return undo_from_present(earlier, saved, planner);
-  }
-  if (std::ranges::all_of(edit, [&](const auto& one) { return has_change(pending, one); }))
-    return undo_in_advance(query, planner);
-
-  if (const plan::Change* lost =
-          find_where(edit, [](const auto& one) { return has_free_text(one.from); }))
-    return rejection(
-        {"", "-",
-         fmt::format(
-             "the plan does not have the earlier value of {}, which may be a password. If the edit "
-             "is applied, give the earlier manifests with -f. If not, give the new ones",
-             visible(lost->path))});
-
-  Query back = forward.without_edit();
-  back.request.selection.sets = assignments_of(way_back);
-  Answer undo = undo_from_present(back, saved, planner);
-  const Changes undone = undo ? changes_in(undo->plan.value()) : Changes();
-  const auto is_settled = [&](const plan::Change& one) {
-    return has_path(undone, one) || is_pending(one);
-  };
-  if (!undone.empty() && std::ranges::all_of(undone, leads_back) &&
-      std::ranges::all_of(edit, is_settled))
-    return undo;
-  return rejection({"", "-",
-                    "the saved plan and these inputs do not show the way back. If the edit is "
-                    "applied, give the earlier manifests with -f. If not, give the new ones"});
+  const EditProgress progress(query, today->plan.value());
+  if (const auto earlier = edit_to_earlier_manifests(forward, progress, planner))
+    return undo_from_present(*earlier, saved, planner);
+  if (progress.is_all_pending()) return undo_in_advance(query, planner);
+  return undo_by_saved_values(forward, saved, progress, planner);
 }
 
 }  // namespace
