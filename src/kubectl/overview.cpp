@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 #include <range/v3/view/filter.hpp>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -114,6 +115,20 @@ Status write_metrics(const Options& options, const std::string& file,
       operators::add_cluster_metrics(cluster, *row.report, row.needs_attention, metrics);
   }
   return operators::replace_metrics(file, operators::MetricSet::Health, metrics);
+}
+
+/// Whether a person reads both the output and standard error on a terminal.
+bool is_read_beside_errors(const Options& options, const cli::Streams& streams) {
+  return options.output.format != Format::Json && !streams.file() && ::isatty(STDOUT_FILENO) == 1 &&
+         streams.is_err_a_terminal();
+}
+
+void report_error(const Row& row, cli::Streams& streams) {
+  const std::string subject =
+      row.is_cluster
+          ? fmt::format("{}{}{}: ", row.name_space, row.name_space.empty() ? "" : " ", row.cluster)
+          : "";
+  streams.err(visible(fmt::format("{}: {}{}", kTool, subject, row.summary)) + "\n");
 }
 
 }  // namespace
@@ -288,23 +303,22 @@ Status present_overview(const Options& options, std::vector<Row> rows, cli::Stre
     return std::make_tuple(row.verdict.position(), std::cref(row.name_space),
                            std::cref(row.cluster));
   });
+  const auto is_news = [](const Row& row) {
+    return row.needs_attention || row.status == cli::kBlocked;
+  };
+  const bool is_printed = !options.output.quiet_if_nothing || std::ranges::any_of(rows, is_news);
+
+  // The overview has the errors too, but a person may not see it if it goes into a pipe or a file.
+  const bool is_seen = is_printed && is_read_beside_errors(options, streams);
   for (const Row& row : rows) {
-    if (row.verdict != kErrorRow) continue;
-    const std::string subject = row.is_cluster
-                                    ? fmt::format("{}{}{}: ", row.name_space,
-                                                  row.name_space.empty() ? "" : " ", row.cluster)
-                                    : "";
-    streams.err(visible(fmt::format("{}: {}{}", kTool, subject, row.summary)) + "\n");
+    if (row.verdict == kErrorRow && !(is_seen && is_shown(options, row)))
+      report_error(row, streams);
   }
   if (const std::string note = unused_note(options, rows);
       !note.empty() && options.output.format == Format::Json)
     streams.err(fmt::format("{}: warning: {}\n", kTool, visible(note)));
-  const auto is_news = [](const Row& row) {
-    return row.needs_attention || row.status == cli::kBlocked;
-  };
   streams.keep_colour(options.output.style().colour);
-  if (!options.output.quiet_if_nothing || std::ranges::any_of(rows, is_news))
-    streams.out(overview_text(options, rows));
+  if (is_printed) streams.out(overview_text(options, rows));
 
   if (options.command != "analyze") return {};
   for (const std::string& file : options.planners.metrics_files(nullptr)) {

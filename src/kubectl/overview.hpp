@@ -59,6 +59,8 @@ Row analysis_row(const Capture& capture, const operators::HealthReport& health);
 /// Applies --previous and --accept to the rows, and gives each its exit status. Returns the worst.
 int decide_rows(const Options& options, std::vector<Row>& rows);
 
+/// A comparison has rows only for what needs a reader, unless a program reads it.
+bool is_shown(const Options& options, const Row& row);
 std::string summary_of(const Options& options, const Row& row);
 /// Names the entries of --accept that match nothing. Empty if there are none.
 std::string unused_note(const Options& options, const std::vector<Row>& rows);

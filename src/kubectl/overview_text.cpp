@@ -51,13 +51,6 @@ std::string row_verdict(const Options& options, const Row& row, bool has_reason 
                                                              : " (partly accepted)");
 }
 
-/// A comparison has rows only for what needs a reader, unless a program reads it.
-bool is_shown(const Options& options, const Row& row) {
-  if (!is_for_people(options) || !options.compares() || options.output.style().verbose) return true;
-  return row.is_cluster ? row.verdict.level != report::Level::Unchanged
-                        : row.is_touched && row.is_change;
-}
-
 /// What the reader must know besides the rows.
 Words notes_on(const Options& options, const std::vector<Row>& rows, bool has_table) {
   Words notes;
@@ -242,6 +235,12 @@ std::string single_text(const Options& options, const Row& row, const Words& not
 }
 
 }  // namespace
+
+bool is_shown(const Options& options, const Row& row) {
+  if (!is_for_people(options) || !options.compares() || options.output.style().verbose) return true;
+  return row.is_cluster ? row.verdict.level != report::Level::Unchanged
+                        : row.is_touched && row.is_change;
+}
 
 std::string unused_note(const Options& options, const std::vector<Row>& rows) {
   Words unused = options.accepted;

@@ -162,6 +162,18 @@ class Checks:
                 lost = words_of(piped) - words_of(text)
                 self.expect(all(word.isupper() or word == "hosts" for word in lost), f"{command} loses {lost} at {columns} columns", text)
 
+    def errors_of_the_gate(self, folder):
+        """The overview has each error, so only a reader who does not see it needs a copy on standard error."""
+        manifest = (DENSITY / "cluster.yaml").read_text()
+        for name, text, error in (("invalid", manifest.replace("\nspec:\n", "\nspec:\n  storageServersPerPod: many\n"), "spec.storageServersPerPod"),
+                                  ("unreadable", manifest + "broken: [\n", "unreadable.yaml:")):
+            (folder / f"{name}.yaml").write_text(text)
+            gate = ["kubectl-ballast", "plan", "--offline", "-f", folder / f"{name}.yaml", "--previous", DENSITY / "cluster.yaml"]
+            shown = self.on_terminal(200, *gate)
+            self.expect(shown.count(error) == 1, f"a terminal does not show {error} once", shown)
+            piped = subprocess.run([self.bin / gate[0], *gate[1:]], capture_output=True, text=True, env=ENVIRONMENT, check=False)
+            self.expect(error in piped.stdout and error in piped.stderr, f"a job does not get {error} on both streams", piped.stdout + piped.stderr)
+
     def verbatim(self):
         """A wrapped command would run in parts if it were pasted. Scripts read the other outputs, also through ssh -t."""
         command = ["htidb", "plan", *TIDB, "--set", "tikv.replicas=5", "--set", "version=v8.5.2", "-v"]
@@ -188,6 +200,7 @@ def main():
         checks.upgrade_of_16_pods(pathlib.Path(scratch) / "state")
         checks.comment_on_a_huge_plan(pathlib.Path(scratch))
         checks.terminals(pathlib.Path(scratch))
+        checks.errors_of_the_gate(pathlib.Path(scratch))
     checks.verdicts()
     checks.conclusions()
     checks.reports()
