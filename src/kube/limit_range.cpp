@@ -159,14 +159,43 @@ doc::Tree with_default_amounts(doc::Tree spec, std::span<const doc::Tree> ranges
   return spec;
 }
 
-void add_default_requests(Resources& requests, const doc::Tree& spec,
-                          std::span<const doc::Tree> ranges) {
-  if (ranges.empty()) return;
+std::string limit_range_behind(const std::string& key, const doc::Tree& spec,
+                               std::span<const doc::Tree> ranges) {
+  const auto amount_with = [&](std::span<const doc::Tree> applied) {
+    return lookup(pod_amounts(with_default_amounts(spec, applied)), key);
+  };
+  for (std::size_t i = 0; i < ranges.size(); ++i) {
+    if (amount_with(ranges.first(i + 1)) > amount_with({}))
+      return text_at(ranges[i], {"metadata", "name"});
+  }
+  return "";
+}
+
+std::string with_defaults_text(const std::string& limit_range) {
+  return limit_range.empty() ? "" : " with the defaults of the LimitRange " + limit_range;
+}
+
+std::vector<DefaultRequest> default_requests(const doc::Tree& spec,
+                                             std::span<const doc::Tree> ranges) {
+  if (ranges.empty()) return {};
   const Resources stated = read_pod_rules(spec).requests;
   const Resources admitted = read_pod_rules(with_default_amounts(spec, ranges)).requests;
+
+  std::vector<DefaultRequest> defaults;
   for (const auto& [resource, amount] : admitted) {
-    if (amount > amount_of(stated, resource))
-      requests[resource] = std::max(amount_of(requests, resource), amount);
+    if (amount <= amount_of(stated, resource)) continue;
+    defaults.push_back({.resource = resource,
+                        .amount = amount,
+                        .limit_range = limit_range_behind("requests." + resource, spec, ranges)});
+  }
+  return defaults;
+}
+
+void raise_requests(PodRules& pod, std::span<const DefaultRequest> defaults) {
+  for (const DefaultRequest& request : defaults) {
+    if (request.amount <= amount_of(pod.requests, request.resource)) continue;
+    pod.requests[request.resource] = request.amount;
+    pod.defaulted_by[request.resource] = request.limit_range;
   }
 }
 

@@ -6,8 +6,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/collect.hpp"
 #include "core/contains.hpp"
 #include "core/strings.hpp"
+#include "kube/limit_range.hpp"
 #include "kube/quantity.hpp"
 
 namespace ballast::kube {
@@ -189,8 +191,9 @@ std::vector<std::size_t> NodeFilter::feasible_nodes() const {
 
 std::string NodeFilter::shortage(const std::string& resource, std::int64_t free) const {
   const auto show = resource == "cpu" ? format_cpu : format_bytes;
-  return fmt::format("insufficient {}: {} requested, at most {} free", resource,
+  return fmt::format("insufficient {}: {} requested{}, at most {} free", resource,
                      show(amount_of(pod_.requests, resource)),
+                     with_defaults_text(lookup(pod_.defaulted_by, resource)),
                      show(std::max<std::int64_t>(free, 0)));
 }
 

@@ -119,6 +119,8 @@ struct PodRules {
   /// The kind of its controller. Empty if it has none, and none if the input does not say.
   std::optional<std::string> controller{};
   Preferences preferences{};
+  /// For each request that a default has raised, the name of the LimitRange.
+  std::map<std::string, std::string> defaulted_by{};
 };
 using PodPointer = std::shared_ptr<const PodRules>;
 

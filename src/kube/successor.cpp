@@ -49,10 +49,8 @@ class Review {
     return std::move(found_);
   }
 
-  [[nodiscard]] Resources raised_requests() const {
-    Resources raised;
-    add_default_requests(raised, spec_, rules_.limit_ranges);
-    return raised;
+  [[nodiscard]] std::vector<DefaultRequest> defaults() const {
+    return default_requests(spec_, rules_.limit_ranges);
   }
 
  private:
@@ -168,9 +166,12 @@ class Review {
       const double least = used + (growths.empty() ? 0 : std::ranges::min(growths));
 
       if (least > hard + kAmountTolerance && !quota.may_not_apply) {
+        const std::string range =
+            least > used ? limit_range_behind(key, spec_, rules_.limit_ranges) : "";
         reject(Stage::Quota,
-               fmt::format("{} reaches {} of {} in the ResourceQuota {}", key,
-                           quota_amount_text(key, least), quota_amount_text(key, hard), name),
+               fmt::format("{} reaches {} of {} in the ResourceQuota {}{}", key,
+                           quota_amount_text(key, least), quota_amount_text(key, hard), name,
+                           with_defaults_text(range)),
                "raise the quota");
       } else if (used + sum_of(growths) > hard + kAmountTolerance) {
         found_.push_back(
@@ -242,26 +243,26 @@ std::vector<StartObstacle> Successors::obstacles(const Successor& successor) {
     next = admitting::with_template(*stopped, *successor.recreated);
     stopped = &next;
   }
-  if (const std::string cause = placement_failure(*stopped, admitted.requests); !cause.empty()) {
+  if (const std::string cause = placement_failure(*stopped, admitted.defaults); !cause.empty()) {
     found.push_back(
         {StartObstacle::Stage::Scheduling,
          fmt::format("{}/{} would not start again ({})", stopped->name_space, stopped->name, cause),
          "remove the cordon or the taint, or restore the labels or the capacity that the pod "
          "needs"});
   } else if (successor.recreated != nullptr) {
-    if (auto doubt = lost_toleration(next, *successor.recreated, admitted.requests))
+    if (auto doubt = lost_toleration(next, *successor.recreated, admitted.defaults))
       found.push_back(std::move(*doubt));
   }
   return found;
 }
 
 std::optional<StartObstacle> Successors::lost_toleration(PodRules pod, const PodRules& recreated,
-                                                         const Resources& raised) {
+                                                         std::span<const DefaultRequest> defaults) {
   if (!node_index_.contains(pod.node)) return std::nullopt;
   const Taint* taint =
       untolerated_taint(places_.nodes[node_index_.at(pod.node)], recreated.tolerations);
   pod.tolerations = recreated.tolerations;
-  if (taint == nullptr || placement_failure(pod, raised).empty()) return std::nullopt;
+  if (taint == nullptr || placement_failure(pod, defaults).empty()) return std::nullopt;
   return StartObstacle{
       StartObstacle::Stage::Scheduling,
       fmt::format("a webhook makes {}/{} tolerate the taint {} again, which its template does not",
@@ -270,13 +271,13 @@ std::optional<StartObstacle> Successors::lost_toleration(PodRules pod, const Pod
 
 Successors::Admitted Successors::admit(const Workload& workload) {
   admitting::Review review(workload);
-  return {review.run(), review.raised_requests()};
+  return {review.run(), review.defaults()};
 }
 
-PodRules Successors::pod_after(const PodRules& stopped, const Resources& raised) const {
+PodRules Successors::pod_after(const PodRules& stopped,
+                               std::span<const DefaultRequest> defaults) const {
   PodRules pod = stopped;
-  for (const auto& [resource, amount] : raised)
-    pod.requests[resource] = std::max(pod.requests[resource], amount);
+  raise_requests(pod, defaults);
 
   // An abridged node lists no capacity, and a volume that the inputs lack may be anywhere.
   const Machine& node = places_.nodes[node_index_.at(stopped.node)];
@@ -299,10 +300,11 @@ std::vector<std::size_t> Successors::neighbours_of(std::size_t node) const {
   return nodes;
 }
 
-std::string Successors::placement_failure(const PodRules& stopped, const Resources& raised) {
+std::string Successors::placement_failure(const PodRules& stopped,
+                                          std::span<const DefaultRequest> defaults) {
   if (!node_index_.contains(stopped.node)) return "";
   const std::size_t node = node_index_.at(stopped.node);
-  const PodRules pod = pod_after(stopped, raised);
+  const PodRules pod = pod_after(stopped, defaults);
   const VolumeBinder& volumes = scheduler_.volumes();
 
   const PodPointer* listed_pod = find_where(loads_[node].pods, [&](const PodPointer& one) {
@@ -322,7 +324,8 @@ std::string Successors::placement_failure(const PodRules& stopped, const Resourc
       const std::string place = volumes.bound_node(pod)
                                     ? "local volume, "
                                     : fmt::format("no node accepts it; on {}: ", stopped.node);
-      cause = place + (pod.requests.contains(refusal) ? "insufficient " : "") + refusal;
+      cause = place + (pod.requests.contains(refusal) ? "insufficient " : "") + refusal +
+              with_defaults_text(lookup(pod.defaulted_by, refusal));
     }
   }
 

@@ -20,11 +20,13 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "kube/admission.hpp"
+#include "kube/limit_range.hpp"
 #include "kube/scheduler.hpp"
 
 namespace ballast::kube {
@@ -70,18 +72,19 @@ class Successors {
  private:
   struct Admitted {
     std::vector<StartObstacle> obstacles;
-    Resources requests;  ///< only those that a LimitRange has raised
+    std::vector<DefaultRequest> defaults;
   };
 
   static Admitted admit(const Workload& workload);
-  [[nodiscard]] PodRules pod_after(const PodRules& stopped, const Resources& raised) const;
+  [[nodiscard]] PodRules pod_after(const PodRules& stopped,
+                                   std::span<const DefaultRequest> defaults) const;
   [[nodiscard]] std::vector<std::size_t> neighbours_of(std::size_t node) const;
   /// Why no node accepts the pod; empty if one does.
-  std::string placement_failure(const PodRules& stopped, const Resources& raised);
+  std::string placement_failure(const PodRules& stopped, std::span<const DefaultRequest> defaults);
 
   /// The assumption about a toleration that `pod` cannot do without, but that `recreated` lacks.
   std::optional<StartObstacle> lost_toleration(PodRules pod, const PodRules& recreated,
-                                               const Resources& raised);
+                                               std::span<const DefaultRequest> defaults);
 
   SchedulingState places_;  ///< only the nodes and the namespaces
   std::map<std::string, std::size_t> node_index_;

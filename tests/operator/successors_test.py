@@ -55,8 +55,7 @@ class SuccessorTest(unittest.TestCase):
     def cluster(self, kind=Tidb):
         return kind(harness.ROOT / "data", 1, int(time.time()))
 
-    def ask(self, cluster, *words, is_plugin=False, denied=(), failing=()):
-        """The verdict, and the codes of the findings."""
+    def run_tool(self, cluster, *words, is_plugin=False, denied=(), failing=()):
         with tempfile.TemporaryDirectory() as name:
             directory = pathlib.Path(name)
             cluster.write(directory)
@@ -70,10 +69,13 @@ class SuccessorTest(unittest.TestCase):
                     (directory / f"api/{resource}.denied").touch()
                 scope = [cluster.name, "-n", cluster.namespace] if words[0] == "plan" else ["-A"]
                 environment = {"API": str(directory / "api"), "PATH": f"{directory}:{harness.environment()['PATH']}"}
-                done = harness.run("kubectl-ballast", *words, *scope, "--json", env=environment, status=None)
-            else:
-                (directory / "files/namespaces.json").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": cluster.of_kind("Namespace")}))
-                done = harness.run(cluster.tool, *words, "--current", directory / "files", "--json", status=None)
+                return harness.run("kubectl-ballast", *words, *scope, "--json", env=environment, status=None)
+            (directory / "files/namespaces.json").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": cluster.of_kind("Namespace")}))
+            return harness.run(cluster.tool, *words, "--current", directory / "files", "--json", status=None)
+
+    def ask(self, cluster, *words, **options):
+        """The verdict, and the codes of the findings."""
+        done = self.run_tool(cluster, *words, **options)
         if done.returncode == 1:
             return "error", set()
         plan = json.loads(done.stdout)
@@ -165,6 +167,8 @@ class Admission(SuccessorTest):
             limit(cluster, default={"memory": "8Gi"}, defaultRequest={"memory": "1Gi"})
             self.assert_edit(cluster, ["--set", "tikv.replicas=7"], verdict)
             self.assert_outages(cluster, outage)
+        for words in (["plan", "--set", "tikv.replicas=7"], *self.outages(cluster)):
+            self.assertIn("with the defaults of the LimitRange limits", self.run_tool(cluster, *words).stdout, words)
 
 
 class Placement(SuccessorTest):
@@ -200,6 +204,24 @@ class Placement(SuccessorTest):
                 limit(cluster, defaultRequest={"ephemeral-storage": size})
                 for is_plugin in (False, True):
                     self.assertIn(self.ask(cluster, "plan", *cluster.restart, is_plugin=is_plugin)[0], verdicts, (cluster.db, size, is_plugin))
+
+    def test_a_shortage_names_the_limit_range_that_causes_it(self):
+        for kind in (Fdb, Tidb):
+            cluster = self.cluster(kind)
+            for node in cluster.of_kind("Node"):
+                node["status"]["allocatable"]["ephemeral-storage"] = "100Gi"
+            limit(cluster, "a-harmless", defaultRequest={"cpu": "10m"})
+            limit(cluster, "scratch", defaultRequest={"ephemeral-storage": "200Gi"})
+            for words in (["plan", *cluster.restart], *self.outages(cluster)):
+                text = self.run_tool(cluster, *words).stdout
+                self.assertRegex(text, "insufficient ephemeral-storage[^,]* with the defaults of the LimitRange scratch", (cluster.db, words))
+                self.assertNotIn("a-harmless", text)
+
+    def test_a_stated_request_is_not_blamed_on_a_limit_range(self):
+        cluster = self.cluster()
+        limit(cluster, defaultRequest={"cpu": "1"})
+        text = self.run_tool(cluster, "plan", "--set", "tikv.requests.cpu=17").stdout
+        self.assertIn("insufficient cpu: 17 requested, at most", text)
 
     def test_only_the_running_pod_tolerates_the_taint(self):
         for kind in (Fdb, Tidb):

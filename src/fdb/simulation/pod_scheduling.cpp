@@ -86,7 +86,8 @@ kube::PodRules operator_pod(const World& world, const ClusterSpec& spec,
   if (pod_spec && !pod_spec->empty()) {
     pod = kube::read_pod_rules(pod_spec->front());
     if (const auto& health = world.snapshot->object_health; health && health->admission)
-      kube::add_default_requests(pod.requests, pod_spec->front(), health->admission->limit_ranges);
+      kube::raise_requests(
+          pod, kube::default_requests(pod_spec->front(), health->admission->limit_ranges));
   }
   pod.name = group.pod->name;
   pod.name_space = world.snapshot->name_space;

@@ -18,6 +18,7 @@
 #include <limits>
 #include <map>
 #include <memory>
+#include <span>
 #include <utility>
 
 namespace ballast::engine {
@@ -160,6 +161,7 @@ class QuotaCheck {
       : start_(start),
         end_(end),
         plan_(plan),
+        limit_ranges_(admission.limit_ranges),
         started_(started_pods(start, end, cluster_fact(plan, "name"))),
         defaults_(end == nullptr ? QuotaAmounts() : default_amounts(started_, admission)) {
     const plan::Peak extra = plan.totals.extra.value_or(plan::Peak());
@@ -197,9 +199,9 @@ class QuotaCheck {
                used + more > hard + kube::kAmountTolerance;
       };
       if (exceeds(need.least) && !quota.may_not_apply) {
-        exceeded.push_back(fmt::format("{} reaches {} of {}", key,
-                                       quota_amount_text(key, used + need.least),
-                                       quota_amount_text(key, hard)));
+        exceeded.push_back(fmt::format(
+            "{} reaches {} of {}{}", key, quota_amount_text(key, used + need.least),
+            quota_amount_text(key, hard), kube::with_defaults_text(limit_range_of(key))));
       } else if (exceeds(need.most) || (doubts_usage && need.most > 0)) {
         open.push_back(key);
       }
@@ -227,6 +229,17 @@ class QuotaCheck {
     double least;
     double most;
   };
+
+  /// The LimitRange whose defaults are a part of the need. Empty if there is none.
+  [[nodiscard]] std::string limit_range_of(const std::string& key) const {
+    if (lookup(defaults_, key) <= 0) return "";
+    for (const doc::Tree* pod : started_) {
+      std::string name =
+          kube::limit_range_behind(key, doc::value_at(*pod, {"spec"}), limit_ranges_);
+      if (!name.empty()) return name;
+    }
+    return "";
+  }
 
   [[nodiscard]] Need need_of(const std::string& quota, const std::string& key) const {
     const double defaults = lookup(defaults_, key);
@@ -259,6 +272,7 @@ class QuotaCheck {
   const NamespaceUsage& start_;
   const NamespaceUsage* end_;
   plan::Plan& plan_;
+  std::span<const doc::Tree> limit_ranges_;
   ObjectPointers started_;
   QuotaAmounts defaults_;
   QuotaAmounts peak_;

@@ -97,7 +97,7 @@ std::vector<doc::Tree> limit_ranges_of(const Live& live) {
 
 void add_defaults(const SetSpec& set, const std::vector<doc::Tree>& ranges, kube::PodRules& pod) {
   if (set.placement.pod_spec)
-    kube::add_default_requests(pod.requests, *set.placement.pod_spec, ranges);
+    kube::raise_requests(pod, kube::default_requests(*set.placement.pod_spec, ranges));
 }
 
 std::string topology_key_of(const ClusterSpec& cluster) {
