@@ -70,7 +70,8 @@ engine::EditFacts edit_facts(const LoadedCluster& cluster, std::span<const Simul
   const Loaded& loaded = cluster.loaded;
   engine::EditFacts facts{
       .objects = {edited_object(loaded)},
-      .shows_progress = loaded.snapshot.given.pods && loaded.snapshot.given.database};
+      .shows_progress = loaded.snapshot.given.pods && loaded.snapshot.given.database,
+      .admission = engine::admission_of(cluster.inputs, loaded.snapshot.name_space)};
   for (const Loaded& peer : cluster.peers)
     facts.objects.emplace_back(edited_object(peer)).is_peer = true;
   for (const Simulation& simulation : simulations) {
@@ -78,10 +79,8 @@ engine::EditFacts edit_facts(const LoadedCluster& cluster, std::span<const Simul
     const Cluster& snapshot = *simulation.world.snapshot;
     const bool is_peer = &simulation != simulations.data();
     if (is_peer && !snapshot.object_health) continue;
-    append_all(facts.workloads,
-               started_workloads(simulation, is_peer ? snapshot.object_health->admission
-                                                     : engine::admission_of(cluster.inputs,
-                                                                            snapshot.name_space)));
+    const auto& admission = is_peer ? snapshot.object_health->admission : facts.admission;
+    append_all(facts.workloads, started_workloads(simulation, admission));
   }
   if (!cluster.request.is_trial && (cluster.request.wants_state || cluster.inputs.is_predicted))
     facts.growth = growth_of(cluster, simulations);

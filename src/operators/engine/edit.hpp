@@ -3,6 +3,7 @@
 // without knowing the database.
 #pragma once
 
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -36,6 +37,8 @@ struct EditFacts {
   bool shows_progress = false;  ///< the inputs show whether the operator has finished
   bool fits_responses = true;   ///< the database's own responses show the desired number of servers
   operators::SpreadAdvice spread{};
+  /// That of the main object's namespace. Null if nothing restricts it.
+  std::shared_ptr<const kube::Admission> admission{};
   /// Those of which the plan creates pods or PVCs, if something restricts their namespace.
   std::vector<kube::Workload> workloads{};
 

@@ -327,10 +327,10 @@ void check_admission(const InputSet& inputs, const EditFacts& edit,
   if (plan.steps.empty() || edit.objects.empty()) return;
   check_workloads(edit.workloads, plan);
 
-  const std::string name_space = cluster_fact(plan, "namespace");
-  const auto admission = admission_of(inputs, name_space);
+  const auto& admission = edit.admission;
   if (!admission || admission->quotas.empty()) return;
 
+  const std::string name_space = cluster_fact(plan, "namespace");
   const auto state = next_state();
   const InputSet next = state ? operators::state_inputs(state->files, "", 0) : InputSet();
   const NamespaceUsage start(objects_in(name_space, inputs.kube));

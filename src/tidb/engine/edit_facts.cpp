@@ -136,10 +136,8 @@ engine::EditFacts edit_facts(const LoadedCluster& cluster, const Input& input,
                           .companions = budgets_to_apply(cluster, input),
                           .growth = capacity_growth(input, planned.outcome.steps),
                           .shows_progress = input.live.pods_known};
-  facts.workloads = started_workloads(
-      input, planned.outcome.steps,
-      engine::admission_of(cluster.inputs,
-                           input.desired.ns.empty() ? input.live.ns : input.desired.ns));
+  facts.admission = engine::admission_of(cluster.inputs, namespace_of_cluster(input));
+  facts.workloads = started_workloads(input, planned.outcome.steps, facts.admission);
   facts.fits_responses =
       input.live.stores_known && total_replicas(input.desired.of(Component::Tikv)) ==
                                      std::ranges::count_if(input.live.stores, [](const Store& one) {
