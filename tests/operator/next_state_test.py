@@ -202,7 +202,7 @@ class Fdb(RoundTrip, unittest.TestCase):
     def test_peers_follow_a_change_of_coordinators(self):
         halls = DATA / "fdb/halls"
         state = self.state(halls / "hall-a.yaml", *(f"--peer={halls}/hall-{hall}.yaml" for hall in "bc"), "--status", halls / "status.json",
-                           "--set=processGroupsToRemove=[a-log-1]", "--peer-set=processCounts.storage=5", "--save-plan", self.scratch / "plan.json")
+                           "--set=processGroupsToRemove=[az1-log-1]", "--peer-set=processCounts.storage=5", "--save-plan", self.scratch / "plan.json")
         harness.run("hplan", "check", "--current", state, self.scratch / "plan.json")
         again = self.plan(self.state(state), "--peer-set=processCounts.storage=5")
         self.assertIn("3 FoundationDBClusters", again["headline"])

@@ -7,7 +7,7 @@ metadata:
 spec:
   version: 7.3.69
   dataHall: az2
-  processGroupIDPrefix: b
+  processGroupIDPrefix: az2
   processCounts:
     storage: 3
     log: 3
@@ -30,35 +30,35 @@ status:
   logServersPerDisk: [1]
   imageTypes: [unified]
   processGroups:
-  - processGroupID: b-log-1
+  - processGroupID: az2-log-1
     processClass: log
     addresses: [10.2.0.9]
     faultDomain: az2-node-1
-  - processGroupID: b-log-2
+  - processGroupID: az2-log-2
     processClass: log
     addresses: [10.2.0.10]
     faultDomain: az2-node-2
-  - processGroupID: b-log-3
+  - processGroupID: az2-log-3
     processClass: log
     addresses: [10.2.0.11]
     faultDomain: az2-node-3
-  - processGroupID: b-storage-1
+  - processGroupID: az2-storage-1
     processClass: storage
     addresses: [10.2.0.12]
     faultDomain: az2-node-4
-  - processGroupID: b-storage-2
+  - processGroupID: az2-storage-2
     processClass: storage
     addresses: [10.2.0.13]
     faultDomain: az2-node-5
-  - processGroupID: b-storage-3
+  - processGroupID: az2-storage-3
     processClass: storage
     addresses: [10.2.0.14]
     faultDomain: az2-node-6
-  - processGroupID: b-stateless-1
+  - processGroupID: az2-stateless-1
     processClass: stateless
     addresses: [10.2.0.15]
     faultDomain: az2-node-7
-  - processGroupID: b-stateless-2
+  - processGroupID: az2-stateless-2
     processClass: stateless
     addresses: [10.2.0.16]
     faultDomain: az2-node-8

@@ -7,7 +7,7 @@ metadata:
 spec:
   version: 7.3.69
   dataHall: az3
-  processGroupIDPrefix: c
+  processGroupIDPrefix: az3
   processCounts:
     storage: 3
     log: 3
@@ -30,35 +30,35 @@ status:
   logServersPerDisk: [1]
   imageTypes: [unified]
   processGroups:
-  - processGroupID: c-log-1
+  - processGroupID: az3-log-1
     processClass: log
     addresses: [10.3.0.17]
     faultDomain: az3-node-1
-  - processGroupID: c-log-2
+  - processGroupID: az3-log-2
     processClass: log
     addresses: [10.3.0.18]
     faultDomain: az3-node-2
-  - processGroupID: c-log-3
+  - processGroupID: az3-log-3
     processClass: log
     addresses: [10.3.0.19]
     faultDomain: az3-node-3
-  - processGroupID: c-storage-1
+  - processGroupID: az3-storage-1
     processClass: storage
     addresses: [10.3.0.20]
     faultDomain: az3-node-4
-  - processGroupID: c-storage-2
+  - processGroupID: az3-storage-2
     processClass: storage
     addresses: [10.3.0.21]
     faultDomain: az3-node-5
-  - processGroupID: c-storage-3
+  - processGroupID: az3-storage-3
     processClass: storage
     addresses: [10.3.0.22]
     faultDomain: az3-node-6
-  - processGroupID: c-stateless-1
+  - processGroupID: az3-stateless-1
     processClass: stateless
     addresses: [10.3.0.23]
     faultDomain: az3-node-7
-  - processGroupID: c-stateless-2
+  - processGroupID: az3-stateless-2
     processClass: stateless
     addresses: [10.3.0.24]
     faultDomain: az3-node-8

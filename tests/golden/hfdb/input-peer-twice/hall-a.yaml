@@ -7,7 +7,7 @@ metadata:
 spec:
   version: 7.3.69
   dataHall: az1
-  processGroupIDPrefix: a
+  processGroupIDPrefix: az1
   processCounts:
     storage: 3
     log: 3
@@ -30,35 +30,35 @@ status:
   logServersPerDisk: [1]
   imageTypes: [unified]
   processGroups:
-  - processGroupID: a-log-1
+  - processGroupID: az1-log-1
     processClass: log
     addresses: [10.1.0.1]
     faultDomain: az1-node-1
-  - processGroupID: a-log-2
+  - processGroupID: az1-log-2
     processClass: log
     addresses: [10.1.0.2]
     faultDomain: az1-node-2
-  - processGroupID: a-log-3
+  - processGroupID: az1-log-3
     processClass: log
     addresses: [10.1.0.3]
     faultDomain: az1-node-3
-  - processGroupID: a-storage-1
+  - processGroupID: az1-storage-1
     processClass: storage
     addresses: [10.1.0.4]
     faultDomain: az1-node-4
-  - processGroupID: a-storage-2
+  - processGroupID: az1-storage-2
     processClass: storage
     addresses: [10.1.0.5]
     faultDomain: az1-node-5
-  - processGroupID: a-storage-3
+  - processGroupID: az1-storage-3
     processClass: storage
     addresses: [10.1.0.6]
     faultDomain: az1-node-6
-  - processGroupID: a-stateless-1
+  - processGroupID: az1-stateless-1
     processClass: stateless
     addresses: [10.1.0.7]
     faultDomain: az1-node-7
-  - processGroupID: a-stateless-2
+  - processGroupID: az1-stateless-2
     processClass: stateless
     addresses: [10.1.0.8]
     faultDomain: az1-node-8
