@@ -289,6 +289,14 @@ class UnreadInputs(SuccessorTest):
                     for words in [*edits, *self.outages(cluster)]:
                         self.assertEqual(self.ask(cluster, *words, is_plugin=True, denied=[resource])[0], "unchecked", (cluster.db, is_local, resource, words))
 
+    def test_only_the_volumes_are_requested_if_only_they_are_missing(self):
+        for kind in (Fdb, Tidb):
+            cluster = self.cluster(kind)
+            cluster.objects = [one for one in cluster.objects if one["kind"] != "PersistentVolume"]
+            for words in (["plan", *cluster.restart], *self.outages(cluster)):
+                checks = json.loads(self.run_tool(cluster, *words).stdout)["checks"]
+                self.assertEqual({check["needs"] for check in checks if "needs" in check}, {"the volumes of the pods in --pvs"}, (cluster.db, words))
+
     def test_a_failed_list_is_an_error(self):
         cluster = self.cluster()
         for resource in ("resourcequotas", "limitranges", "deployments", "poddisruptionbudgets"):

@@ -158,6 +158,17 @@ bool ends_without(const plan::Plan& plan, const std::string& component) {
   return is_listed;
 }
 
+/// A planner misses volumes only if it has the nodes, so the user must not be asked for those
+/// again.
+std::string_view input_for_scheduling(const plan::Plan& plan) {
+  for (const CodedText& assumption : plan.assumptions) {
+    const CodeRow* row = code_row(assumption.code);
+    if (row != nullptr && row->effect == Effect::Assumes && row->checks == "volumes")
+      return row->needs;
+  }
+  return "--nodes";
+}
+
 /// Only hfdb and htidb have a scheduling model, so no input would help here.
 void skip_scheduling(Findings& found) {
   check_scheduling(found);
@@ -210,7 +221,7 @@ void check_scheduling(Findings& found) {
       std::ranges::any_of(found.plan.assumptions, fails_it))
     return;
   if (std::ranges::any_of(found.plan.steps, starts_pods) || found.plan.totals.added.value_or(0) > 0)
-    found.unknown("--nodes");
+    found.unknown(input_for_scheduling(found.plan));
   else if (contains(found.plan.warnings, "W-STAYS-PENDING", &plan::Warning::code))
     found.pass("the evicted pods wait for their nodes").is_implied = true;
 }
