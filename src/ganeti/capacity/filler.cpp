@@ -64,6 +64,7 @@ CapacityFiller::CapacityFiller(const Cluster& cluster, const State& state,
       cluster_(cluster),
       check_(cluster_, state),
       existing_(cluster.instances.size()),
+      pools_(cluster, state),
       finder_(cluster_, trial_.state(), scene.candidates),
       nodes_(whole_part(cluster).nodes),
       tested_(filtered(
@@ -134,6 +135,7 @@ CapacityFiller::Ended CapacityFiller::fill_plainly(const InstanceSize& size, boo
   for (;;) {
     spend_per_node(kChoiceWork);
     wanted.id = InstanceId(cluster_.instances.size());
+    update_pools(&wanted);
     const bool tests = is_tested && (!is_mirrored() || tests_pairs());
     Attempt attempt = tests ? attempt_tested(wanted, limit) : attempt_plain(size, limit == 0);
     if (!attempt.placed) {
@@ -249,14 +251,28 @@ void CapacityFiller::add(const Wanted& wanted, Placed&& placed) {
   Instance instance = wanted.of(cluster_[placed.placement.primary].group);
   instance.name = "new-" + std::to_string(this->placed());
   instance.alias = instance.name;
+  pools_.count(instance, 1);
   cluster_.instances.push_back(std::move(instance));
   trial_.add(placed.placement);
-  for (auto& [node, state] : placed.states) {
-    trial_.replace(node, std::move(state));
+  for (auto& [node, after] : placed.states) {
+    SharedPools::keep_unchanged(state()[node], after);
+    trial_.replace(node, std::move(after));
     changed(node);
   }
   if (!keeps_burst_) trial_.forget();
   forget();
+}
+
+void CapacityFiller::update_pools(const Wanted* next) {
+  for (auto& [node, after] : pools_.updates(state(), next)) {
+    trial_.replace(node, std::move(after));
+    changed(node);
+  }
+}
+
+FilledCluster CapacityFiller::take() {
+  update_pools(nullptr);
+  return {std::move(cluster_), trial_.take(), existing_};
 }
 
 void CapacityFiller::forget() {
@@ -268,8 +284,10 @@ void CapacityFiller::forget() {
 }
 
 void CapacityFiller::remove_all_after(std::size_t count) {
-  for (std::size_t i = state().placements.size(); i-- > count;)
+  for (std::size_t i = state().placements.size(); i-- > count;) {
     ahead_.push_back(state().placements[i].primary);
+    pools_.count(cluster_.instances[i], -1);
+  }
   std::set<NodeId> restored;
   trial_.back_to(0, [&](NodeId node) { restored.insert(node); });
   forget();
@@ -293,9 +311,8 @@ auto CapacityFiller::with_placed(const Wanted& wanted, const Placed& placed, con
 
 Verdict CapacityFiller::judge(NodeId node, const Wanted& wanted) {
   if (is_hopeless_) return Verdict::Fails;
+  if (!equal_nodes_) return Verdict::Unknown;
   const Instance& instance = wanted.of(cluster_[node].group);
-  // An instance that takes space from a shared pool changes every node.
-  if (!equal_nodes_ || takes_shared_storage(cluster_, instance)) return Verdict::Unknown;
   const auto [known, is_new] =
       judged_.try_emplace({equal_nodes_->first_like(node), wanted.size()}, Verdict::Unknown);
   if (!is_new) return known->second;
@@ -488,6 +505,7 @@ Attempt CapacityFiller::ask(const InstanceSize& size) {
   wanted.id = InstanceId(cluster_.instances.size());
   finder_.set_wanted(wanted);
   spend_per_node(kSizeWork);
+  update_pools(&wanted);
   if (!rejected_.empty() && !is_hopeless_) return search_tested_pairs(wanted);
   Attempt untested = finder_.attempt(false);
   if (!untested.placed || !scene_.options.capacity_checks) return untested;

@@ -13,6 +13,7 @@
 #include "ganeti/allocate/failure_check.hpp"
 #include "ganeti/capacity/capacity.hpp"
 #include "ganeti/capacity/classes.hpp"
+#include "ganeti/capacity/pools.hpp"
 #include "ganeti/model/cluster.hpp"
 #include "ganeti/model/move_trials.hpp"
 
@@ -86,7 +87,7 @@ class CapacityFiller {
 
   [[nodiscard]] std::size_t placed() const { return cluster_.instances.size() - existing_; }
   [[nodiscard]] const InstanceSize& last_size() const { return last_size_; }
-  FilledCluster take() { return {std::move(cluster_), trial_.take(), existing_}; }
+  FilledCluster take();
 
  private:
   struct Ended {
@@ -120,6 +121,8 @@ class CapacityFiller {
   /// Takes the last instances off again, all of one size and placed by attempt_plain().
   void remove_all_after(std::size_t count);
   void changed(NodeId node);
+  /// Call before `next` is tried; see SharedPools::updates().
+  void update_pools(const Wanted* next);
   /// Calls `ask` while the instance is in place, and returns its answer.
   template <class Ask>
   auto with_placed(const Wanted& wanted, const Placed& placed, const Ask& ask);
@@ -155,6 +158,7 @@ class CapacityFiller {
   FailureCheck check_;
   TrialState& trial_ = check_.trial();
   std::size_t existing_;
+  SharedPools pools_;
   CapacityFinder finder_;
   std::vector<NodeId> nodes_;
   bool keeps_burst_ = false;    ///< what was placed since the burst began may be taken back

@@ -48,14 +48,9 @@ const Running& CapacityFinder::running() {
   return *running_;
 }
 
-/// A new instance on shared storage changes every node, and sums of values that are no numbers say
-/// nothing.
+/// Sums of values that are not numbers say nothing.
 bool CapacityFinder::is_usable() {
-  if (candidates_.empty()) return true;
-  const Instance& instance = wanted_->of(cluster_[candidates_.front().primary].group);
-  const bool is_shared =
-      takes_shared_storage(cluster_, instance) && !instance.disks.front().unit.is_none();
-  return !is_shared && (cluster_.has_storage || running().is_finite());
+  return candidates_.empty() || cluster_.has_storage || running().is_finite();
 }
 
 Attempt CapacityFinder::attempt(bool with_failures) {

@@ -40,18 +40,6 @@ Instance instance_of(const CapacityOptions& options, const InstanceSize& size) {
   return instance;
 }
 
-/// The new instance in one group, where it may take its size from a shared pool.
-struct GroupScores {
-  GroupScores(const ScopedCluster& scope, const Record& record)
-      : pool(scope, record),
-        sheet(*scope.cluster, pool.scope().states, scope.nodes),
-        placer(*scope.cluster, view_of(scope), scope.nodes, *record.instance) {}
-
-  NewOnShared pool;
-  ScoreSheet sheet;
-  Placer placer;
-};
-
 Record record_on(const Cluster& cluster, const Wanted& wanted, NodeId primary) {
   return {wanted.id, &wanted.of(cluster[primary].group), {}, true};
 }
@@ -68,32 +56,33 @@ Attempt place_single(const ScopedCluster& scope, const Wanted& wanted,
                      std::span<const CapacityCandidate> candidates, const Acceptance& accept) {
   const Cluster& cluster = *scope.cluster;
   Attempt attempt;
-  std::map<GroupId, GroupScores> groups;
+  std::map<GroupId, Placer> placers;
+  std::optional<ScoreSheet> sheet;
+  if (!cluster.has_storage) sheet.emplace(cluster, scope.states, scope.nodes);
   std::vector<Placed> fitting;
   std::vector<double> scores;
   std::vector<PlacementRank> ranks;
   for (const CapacityCandidate& candidate : candidates) {
     const NodeId node = candidate.primary;
     Record record = record_on(cluster, wanted, node);
-    const GroupScores& group = groups.try_emplace(cluster[node].group, scope, record).first->second;
     NodeState after;
-    if (const auto no = group.pool.place(record, node, NodeId(), false, after)) {
+    if (const auto no = place_primary(scope, record, node, NodeId(), false, after)) {
       ++attempt.failures[static_cast<std::size_t>(no->reason)];
       continue;
     }
     const ChangedNode change{node, &after};
     if (cluster.has_storage) {
-      ranks.push_back(group.placer.rank(record.placement));
+      const auto placer = placers.try_emplace(cluster[node].group, cluster, view_of(scope),
+                                              scope.nodes, *record.instance);
+      ranks.push_back(placer.first->second.rank(record.placement));
     } else {
-      scores.push_back(group.sheet.total_with(std::span(&change, 1)));
+      scores.push_back(sheet->total_with(std::span(&change, 1)));
     }
     fitting.push_back({record.placement, {}});
     fitting.back().states.emplace_back(node, std::move(after));
   }
   for (const std::size_t i : cluster.has_storage ? order_by_rank(ranks) : order_of(scores)) {
     Placed placed = std::move(fitting[i]);
-    const NodeId node = placed.placement.primary;
-    groups.at(cluster[node].group).pool.add_others(node, placed.states);
     if (!accept || accept(placed)) return {std::move(placed), attempt.failures};
     ++attempt.failures[static_cast<std::size_t>(FailReason::N1)];
   }
@@ -116,10 +105,6 @@ Attempt place_pair(const ScopedCluster& scope, const Wanted& wanted,
 }
 
 }  // namespace
-
-bool takes_shared_storage(const Cluster& cluster, const Instance& instance) {
-  return cluster.has_storage && mirroring_of(instance.disk_template) == Mirroring::External;
-}
 
 Wanted::Wanted(const Cluster& cluster, const CapacityOptions& options, const InstanceSize& size)
     : size_(size), by_group_(cluster.groups.size(), instance_of(options, size)) {

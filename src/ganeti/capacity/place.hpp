@@ -30,8 +30,7 @@ class Wanted {
   std::vector<Instance> by_group_;
 };
 
-bool takes_shared_storage(const Cluster& cluster, const Instance& instance);
-
+/// The other nodes do not show what it takes from a shared pool; see SharedPools.
 struct Placed {
   Placement placement;
   std::vector<std::pair<NodeId, NodeState>> states;  ///< the primary first
