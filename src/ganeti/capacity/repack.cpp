@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <optional>
 
 #include "core/collect.hpp"
 #include "core/contains.hpp"
@@ -18,11 +19,13 @@ namespace {
 class Repacker {
  public:
   Repacker(const CapacityRun& run, const CapacityOptions& options,
-           std::span<const CapacityCandidate> candidates)
+           std::span<const CapacityCandidate> candidates, std::int64_t& work)
       : cluster_(run.filled.cluster),
         wanted_(cluster_, options, run.last_size),
         nodes_(mapped(candidates, &CapacityCandidate::primary)),
-        trial_(run.filled.state) {
+        trial_(run.filled.state),
+        roles_(cluster_.nodes.size()),
+        work_(work) {
     const std::size_t end = cluster_.instances.size();
     for (std::size_t i = end - run.filled.placed(); i < end; ++i)
       placed_.push_back({InstanceId(i), &cluster_.instances[i], run.filled.state.placements[i]});
@@ -38,7 +41,7 @@ class Repacker {
       }
 
       if (placed_.size() < before.size()) {
-        trial_.back_to(0);
+        trial_.back_to(0, [&](NodeId node) { roles_[node.index()] = {}; });
         placed_ = std::move(before);
       }
       trial_.forget();
@@ -69,8 +72,34 @@ class Repacker {
  private:
   static constexpr std::size_t kMostTakenOut = 3;
 
+  /// What a node can take, as far as that was asked since it last changed.
+  struct Roles {
+    std::optional<bool> primary;
+    std::optional<bool> secondary;
+  };
+
   [[nodiscard]] InstanceRef new_at(NodeId primary, NodeId secondary) const {
     return {InstanceId(), &wanted_.of(cluster_[primary].group), {primary, secondary}, true};
+  }
+
+  void replace(NodeId node, NodeState&& state) {
+    trial_.replace(node, std::move(state));
+    roles_[node.index()] = {};
+  }
+
+  bool can_be_primary(NodeId node) {
+    std::optional<bool>& known = roles_[node.index()].primary;
+    if (!known)
+      known = !alloc::put_primary(cluster_, trial_.state()[node], new_at(node, {}), scratch_);
+    return *known;
+  }
+
+  bool can_be_secondary(NodeId node) {
+    std::optional<bool>& known = roles_[node.index()].secondary;
+    if (!known)
+      known =
+          !alloc::put_secondary(cluster_, node, trial_.state()[node], new_at(node, {}), scratch_);
+    return *known;
   }
 
   /// No arrangement changes the number of disks that still fit.
@@ -92,32 +121,29 @@ class Repacker {
       NodeState state = trial_.state()[node];
       (node == one.placement.primary ? remove_primary : remove_secondary)(cluster_, node, state,
                                                                           one);
-      trial_.replace(node, std::move(state));
+      replace(node, std::move(state));
     }
     placed_.pop_back();
   }
 
   bool put_one_in() {
     const State& state = trial_.state();
-    NodeState first;
-    NodeState second;
     random_.shuffle(nodes_);
-    const auto open = filtered(nodes_, [&](NodeId node) {
-      return !alloc::put_secondary(cluster_, node, state[node], new_at(node, {}), second);
-    });
+    const auto open = filtered(nodes_, [&](NodeId node) { return can_be_secondary(node); });
     work_ -= 2 * std::ssize(nodes_);
 
     random_.shuffle(nodes_);
     for (const NodeId primary : nodes_) {
-      if (alloc::put_primary(cluster_, state[primary], new_at(primary, {}), first)) continue;
+      if (!can_be_primary(primary)) continue;
       for (const NodeId secondary : open) {
         --work_;
         const InstanceRef one = new_at(primary, secondary);
         if (secondary == primary || cluster_[secondary].group != cluster_[primary].group ||
-            alloc::put_secondary(cluster_, secondary, state[secondary], one, second))
+            alloc::put_secondary(cluster_, secondary, state[secondary], one, scratch_))
           continue;
-        trial_.replace(primary, std::move(first));
-        trial_.replace(secondary, std::move(second));
+        replace(secondary, std::move(scratch_));
+        alloc::put_primary(cluster_, state[primary], new_at(primary, {}), scratch_);
+        replace(primary, std::move(scratch_));
         placed_.push_back(one);
         return true;
       }
@@ -131,7 +157,9 @@ class Repacker {
   TrialState trial_;
   std::vector<InstanceRef> placed_;
   Random random_{1};
-  std::int64_t work_ = 500'000;  ///< in tried nodes; it takes a fraction of a second
+  std::vector<Roles> roles_;  ///< by node
+  NodeState scratch_;
+  std::int64_t& work_;
 };
 
 /// The global N+1 test of the filler. It is too slow for each step of the walk.
@@ -158,12 +186,13 @@ bool keeps_redundancy(const Cluster& cluster, const State& state, const Capacity
 }  // namespace
 
 bool fits_repacked(const Cluster& cluster, const State& state, const CapacityRun& run,
-                   const CapacityOptions& options, std::span<const CapacityCandidate> candidates) {
+                   const CapacityOptions& options, std::span<const CapacityCandidate> candidates,
+                   std::int64_t& work) {
   const auto count = static_cast<std::size_t>(options.max_length);
   assert(has_secondary(options.disk_template) && run.filled.placed() < count);
   // Another arrangement gains a few instances at best.
   if (count - run.filled.placed() > std::min(2 + count / 4, candidates.size())) return false;
-  Repacker repacker(run, options, candidates);
+  Repacker repacker(run, options, candidates, work);
   return repacker.reaches(count) && keeps_redundancy(cluster, state, options, repacker);
 }
 

@@ -4,8 +4,6 @@
 
 #include <fmt/format.h>
 
-#include <cassert>
-
 #include "core/collect.hpp"
 #include "core/find.hpp"
 #include "core/numbers.hpp"
@@ -14,7 +12,7 @@
 #include "core/terminal_text.hpp"
 #include "ganeti/backend/json.hpp"
 #include "ganeti/backend/simulate.hpp"
-#include "ganeti/capacity/repack.hpp"
+#include "ganeti/capacity/node_count.hpp"
 #include "ganeti/driver/delivery.hpp"
 #include "ganeti/driver/load.hpp"
 #include "ganeti/driver/option_tables.hpp"
@@ -184,6 +182,7 @@ class CapacityPresentation::Impl {
     const std::vector<InstanceSize> sizes = tiered_sizes(found_.cluster.policy, settings_);
     if (sizes.empty())
       return std::unexpected(output_.fail_with("Empty list of specs received from the cluster"));
+    if (shows_only_standard_run()) return {};
     if (settings_.tool.thorough) return tell_thorough(sizes);
     auto run = planner_.tiered(sizes);
     if (!run) return fail(run.error());
@@ -213,15 +212,16 @@ class CapacityPresentation::Impl {
 
   int end() {
     if (is_for_machines()) output_.say("HTS_OK=1\n");
-    const report::Document document =
-        capacity_document(found_, capacity_shaping(settings_, found_.options));
 
     // The files get the whole result, even if only a summary is printed.
     OutputSettings how = settings_.output;
-    if (how.summary && (how.format == Format::Brief || how.format == Format::Markdown)) {
+    if (prints_summary()) {
       output_.document(how.format == Format::Brief ? summary_text() : summary_markdown());
       how.format = Format::Text;
     }
+    if (shows_only_summary()) return ballast::cli::kDone;
+    const report::Document document =
+        capacity_document(found_, capacity_shaping(settings_, found_.options));
     const auto delivered = deliver_document(document, [&] { return page(); }, how, output_);
     return delivered ? ballast::cli::kDone : delivered.error();
   }
@@ -248,8 +248,6 @@ class CapacityPresentation::Impl {
   }
 
   std::string summary_text() {
-    assert(found_.answers.size() == 2);
-    const CapacityAnswer& tiered = found_.answers.front();
     const CapacityAnswer& standard = found_.answers.back();
     std::vector<std::string> lines{
         answer_line(standard.run),
@@ -266,7 +264,7 @@ class CapacityPresentation::Impl {
           "Warning: the disk size of --standard-alloc is ignored. To count instances with disks, "
           "give another --disk-template.");
     if (asks_for_tiers()) {
-      const std::size_t placed = tiered.run.filled.placed();
+      const std::size_t placed = found_.answers.front().run.filled.placed();
       lines.push_back(fmt::format("With decreasing sizes instead, {} {}.",
                                   counted(placed, "instance"), of_count(placed, "fits", "fit")));
     }
@@ -292,6 +290,22 @@ class CapacityPresentation::Impl {
 
   [[nodiscard]] bool asks_for_tiers() const {
     return settings_.tool.tiered_size || settings_.tool.thorough;
+  }
+
+  [[nodiscard]] bool prints_summary() const {
+    const OutputSettings& how = settings_.output;
+    return how.summary && (how.format == Format::Brief || how.format == Format::Markdown);
+  }
+
+  /// Whether no file or listing needs more than the summary does.
+  [[nodiscard]] bool shows_only_summary() const {
+    const OutputSettings& how = settings_.output;
+    return prints_summary() && !how.report_file && !how.metrics_file && !how.save_file &&
+           !how.node_fields && how.verbosity <= 1;
+  }
+
+  [[nodiscard]] bool shows_only_standard_run() const {
+    return shows_only_summary() && !asks_for_tiers() && !settings_.tool.explain;
   }
 
   /// The cluster now, and after the last run.
@@ -375,7 +389,7 @@ class CapacityPresentation::Impl {
 
   /// With storage: how many fit where the disks ask for each unit of their type in turn.
   OrExit<void> tell_units(const InstanceSize& size) {
-    if (found_.options.units.empty()) return {};
+    if (found_.options.units.empty() || shows_only_summary()) return {};
     const Cluster& cluster = found_.cluster;
     for (std::size_t k = 0; k < cluster.storage_keys.size(); ++k) {
       const StorageKeyId unit(k);
@@ -387,6 +401,11 @@ class CapacityPresentation::Impl {
         continue;
       CapacityOptions options = found_.options;
       options.units.assign(options.units.size(), unit);
+      if (options.units == found_.options.units) {
+        const CapacityAnswer& standard = found_.answers.back();
+        found_.units.push_back({unit, standard.run.filled.placed(), standard.refusals});
+        continue;
+      }
       CapacityPlanner planner(cluster, found_.state, options);
       const auto candidates = planner.candidates();
       const auto run = planner.fixed(size);
@@ -426,89 +445,51 @@ OrExit<void> CapacityPresentation::tell_standard() { return impl_->tell_standard
 OrExit<void> CapacityPresentation::tell_more() { return impl_->tell_more(); }
 int CapacityPresentation::end() { return impl_->end(); }
 
-// hspace --nodes-for. The greedy allocation does not always place more with more nodes, so each
-// number is tried in turn. A source can be read only once, so it is loaded with all nodes that may
-// be needed, and each trial leaves out the last of them.
+// hspace --nodes-for. A source can be read only once, so it is loaded with all nodes that may be
+// needed, and each trial leaves out the last of them.
 
 namespace {
 
-/// The search ends after so many additions that let no further instance fit.
-constexpr std::size_t kMostIdleAdditions = 24;
 constexpr std::size_t kMostAdditions = 1000;
 
-struct NodeTrial {
-  std::size_t added = 0;
-  std::size_t placed = 0;
-  CapacityWhy why{RunKind::Standard, {}, false, {}};
-  std::size_t repacked = 0;     ///< of `placed`, those that fit only in another arrangement
-  std::int64_t full_nodes = 0;  ///< on which a storage unit ends nearly full
-};
-
-OrCapacityFailure<NodeTrial> try_nodes(Snapshot snapshot, std::size_t existing, std::size_t added,
-                                       const CapacityOptions& options, const InstanceSize& size) {
-  snapshot.cluster.nodes.resize(existing + added);
-  snapshot.state.nodes.resize(existing + added);
-  NodeTrial trial{added};
-  trial.why.size = size;
-  CapacityPlanner planner(snapshot.cluster, snapshot.state, options);
-  const auto run = planner.fixed(size);
-  if (!run) {
-    if (run.error() == CapacityFailure::NoOnlineNodes ||
-        run.error() == CapacityFailure::NotEnoughNodes)
-      return trial;
-    return std::unexpected(run.error());
+/// What to know about a count that is enough, as sentences with a leading space.
+std::string tightness_text(const NodeCount::Enough& enough, const HspaceSettings& settings) {
+  if (enough.repacked > 0) {
+    return fmt::format(
+        " The fit is tight: for the last {}, earlier ones may have to move (hbal --make-room).",
+        counted(enough.repacked, "instance"));
   }
-  trial.placed = run->filled.placed();
-  trial.why.is_suppressed = run->is_suppressed;
-  if (const FilledCluster& end = run->filled; end.cluster.has_storage) {
-    const auto space = space_goal(end.cluster);
-    trial.full_nodes = std::ranges::count_if(whole_part(end.cluster).nodes, [&](NodeId node) {
-      return !end.cluster[node].is_offline && space->of_node(node, end.state[node]).count > 0;
-    });
-  }
-  if (snapshot.cluster.has_storage && has_secondary(options.disk_template) && !run->is_suppressed &&
-      std::cmp_less(trial.placed, options.max_length) &&
-      fits_repacked(snapshot.cluster, snapshot.state, *run, options, *planner.candidates())) {
-    trial.repacked = static_cast<std::size_t>(options.max_length) - trial.placed;
-    trial.placed += trial.repacked;
-  }
-  if (std::cmp_less(trial.placed, options.max_length))
-    trial.why.nodes = planner.why_full(*run).value_or(std::vector<FullNode>());
-  // If the new nodes lack a unit, the limits of the others are not what decides.
-  const auto unfit = filtered(trial.why.nodes, [&](const FullNode& one) {
-    return one.primary.index() >= existing && one.refusal.rule == Rule::UnitMissing;
+  const FilledCluster& end = enough.filled;
+  if (!end.cluster.has_storage) return "";
+  const auto space = space_goal(end.cluster);
+  const auto full_nodes = std::ranges::count_if(whole_part(end.cluster).nodes, [&](NodeId node) {
+    return !end.cluster[node].is_offline && space->of_node(node, end.state[node]).count > 0;
   });
-  if (added > 0 && unfit.size() == added) trial.why.nodes = unfit;
-  return trial;
+  if (full_nodes == 0) return "";
+  const double most = std::min<double>(kNearlyFullPercent, 100 * (1 - settings.limits.min_disk));
+  return fmt::format(" Afterwards, a storage unit is at least {} % full on {}.", fixed(most, 0),
+                     counted(full_nodes, "node"));
 }
 
-Exit tell_trials(const Snapshot& snapshot, const CapacityOptions& options,
-                 const std::vector<NodeTrial>& trials, const HspaceSettings& settings,
-                 Output& output) {
-  const NodeTrial& last = trials.back();
-  const bool is_enough = std::cmp_greater_equal(last.placed, options.max_length);
+Exit tell_count(const Snapshot& snapshot, const CapacityOptions& options, const InstanceSize& size,
+                const NodeCount& count, const HspaceSettings& settings, Output& output) {
+  const auto& [placed, enough, too_few] = count;
   const std::string wanted = counted(options.max_length, "more instance");
   CapacityFindings findings{snapshot.cluster, snapshot.state, {}, options, {}, {}, {}, {}};
   std::string headline = fmt::format("No node has to be added for {}.", wanted);
   std::string resource;
-  if (!is_enough || trials.size() > 1) {
-    const NodeTrial& too_few = is_enough ? trials[trials.size() - 2] : last;
-    resource = deciding_resource(snapshot.cluster, too_few.why);
-    headline = is_enough ? fmt::format("Add {} for {}.", counted(last.added, "node"), wanted)
-                         : fmt::format("No number of such nodes was found for {}.", wanted);
-    headline += fmt::format(" With {}, {} {}; the limit is {}.", counted(too_few.added, "new node"),
-                            too_few.placed, of_count(too_few.placed, "fits", "fit"), resource);
-    if (!too_few.why.nodes.empty()) findings.why.push_back(too_few.why);
+  if (too_few) {
+    const CapacityWhy why{RunKind::Standard, size, too_few->is_suppressed, too_few->why};
+    const std::size_t fitting = placed.at(too_few->added);
+    resource = deciding_resource(snapshot.cluster, why);
+    headline = enough ? fmt::format("Add {} for {}.", counted(enough->added, "node"), wanted)
+                      : fmt::format("No number of such nodes was found for {}.", wanted);
+    headline +=
+        fmt::format(" With {}, {} {}; the limit is {}.", counted(too_few->added, "new node"),
+                    fitting, of_count(fitting, "fits", "fit"), resource);
+    if (!why.nodes.empty()) findings.why.push_back(why);
   }
-  if (last.repacked > 0) {
-    headline += fmt::format(
-        " The fit is tight: for the last {}, earlier ones may have to move (hbal --make-room).",
-        counted(last.repacked, "instance"));
-  } else if (is_enough && last.full_nodes > 0) {
-    const double most = std::min<double>(kNearlyFullPercent, 100 * (1 - settings.limits.min_disk));
-    headline += fmt::format(" Afterwards, a storage unit is at least {} % full on {}.",
-                            fixed(most, 0), counted(last.full_nodes, "node"));
-  }
+  if (enough) headline += tightness_text(*enough, settings);
   if (const auto failing = std::ranges::count_if(whole_part(snapshot.cluster).nodes,
                                                  [&](NodeId node) {
                                                    return !snapshot.cluster[node].is_offline &&
@@ -525,18 +506,18 @@ Exit tell_trials(const Snapshot& snapshot, const CapacityOptions& options,
   report::Document document;
   document.tool = "hspace";
   document.options = capacity_shaping(settings, options);
-  document.summary.set("nodes_to_add", is_enough ? Value(last.added) : Value())
+  document.summary.set("nodes_to_add", enough ? Value(enough->added) : Value())
       .set("limited_by", resource.empty() ? Value() : Value(resource))
-      .set("instances_needing_moves", last.repacked);
+      .set("instances_needing_moves", enough ? enough->repacked : 0);
   document.findings = why_findings(findings);
   document.tables.push_back(
-      {"added_nodes", {"nodes", "instances"}, mapped(trials, [](const NodeTrial& one) {
-         return ValueList{one.added, one.placed};
+      {"added_nodes", {"nodes", "instances"}, mapped(placed, [](const auto& trial) {
+         return ValueList{trial.first, trial.second};
        })});
   const auto delivered = deliver_document(
       document, [&] { return report::DocumentPage{headline, "", {}}; }, settings.output, output);
   if (!delivered) return delivered.error();
-  return is_enough ? ballast::cli::kDone : ballast::cli::kFailed;
+  return enough ? ballast::cli::kDone : ballast::cli::kFailed;
 }
 
 }  // namespace
@@ -567,16 +548,9 @@ Exit tell_nodes_needed(const HspaceSettings& settings, Output& output) {
   if (!options) return output.fail_at(options.error());
   options->max_length = static_cast<std::int64_t>(wanted);
   const InstanceSize size = settings.tool.standard_size.value_or(size_of(cluster.policy.standard));
-  std::vector<NodeTrial> trials;
-  for (std::size_t added = 0, best = 0; added <= std::min(most, best + kMostIdleAdditions);
-       ++added) {
-    const auto trial = try_nodes(*snapshot, cluster.nodes.size() - most, added, *options, size);
-    if (!trial) return output.fail(line_of(trial.error(), output));
-    trials.push_back(*trial);
-    if (trial->placed >= wanted || trial->why.is_suppressed) break;
-    if (trial->placed > trials[best].placed) best = added;
-  }
-  return tell_trials(*snapshot, *options, trials, settings, output);
+  const auto count = count_nodes(cluster, snapshot->state, most, *options, size);
+  if (!count) return output.fail(line_of(count.error(), output));
+  return tell_count(*snapshot, *options, size, *count, settings, output);
 }
 
 namespace {
