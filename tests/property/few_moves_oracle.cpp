@@ -219,7 +219,9 @@ std::string check_room(std::uint64_t seed, Judge& judge) {
     return movers;
   };
   question.allows = [](const State&, const MoveEffect&) { return true; };
-  const MakeRoomResult made = make_room(cluster, snapshot.state, part, {}, request, options);
+  WorkBudget unlimited;
+  const MakeRoomResult made =
+      make_room(cluster, snapshot.state, part, {}, request, options, unlimited);
   return judge(seed, snapshot, question, made.plan, made.is_found);
 }
 

@@ -27,6 +27,9 @@ std::string ways_text(const Cluster& cluster, const Instance& wanted, const Ways
 
 namespace {
 
+constexpr std::string_view kIncompleteText =
+    "The search for advice stopped at its limit of work, so better advice may exist.\n";
+
 std::string policy_text(const Cluster& cluster, const Refusal& refusal, std::string_view what,
                         std::string_view unit) {
   const std::string_view end = refusal.wanted < refusal.available ? "minimum" : "maximum";
@@ -276,6 +279,7 @@ std::string explanation_summary(const Cluster& cluster, const Instance& wanted,
     text += no_room_text(explanation.moves_sought);
   }
   if (explanation.ways) text += ways_text(cluster, wanted, *explanation.ways);
+  if (!explanation.is_complete) text += kIncompleteText;
   return text;
 }
 
@@ -283,6 +287,7 @@ std::string verdict_text(const Cluster& cluster, const Instance& wanted,
                          const CandidateVerdict& one) {
   if (!one.refusal) return fitting_text(one);
   if (one.refusal->rule != Rule::GlobalNPlusOne) return cause_text(cluster, wanted, *one.refusal);
+  if (one.stuck_instance.empty()) return "some node could no longer be evacuated";
   return fmt::format(
       "node {} could no longer be evacuated, because instance {} ({} MiB) would fit nowhere else",
       cluster[one.refusal->node].name, one.stuck_instance, rounded(one.refusal->wanted));
@@ -377,6 +382,7 @@ report::Finding allocation_finding(const Cluster& cluster, const InstanceExplana
   finding.action = change_text(cluster, one.instance, one.explanation);
   if (one.explanation.ways)
     finding.action += ways_text(cluster, one.instance, *one.explanation.ways);
+  if (!one.explanation.is_complete) finding.action += kIncompleteText;
   finding.action = in_one_line(std::move(finding.action));
   return finding;
 }
@@ -486,6 +492,9 @@ report::Document request_document(const Snapshot& snapshot,
     add_room(snapshot.cluster, one, room);
   }
   document.summary.set("instances", all.size()).set("with_a_place", fitting);
+  const auto is_incomplete = [](const auto& one) { return !one.explanation.is_complete; };
+  if (const auto count = std::ranges::count_if(all, is_incomplete); count > 0)
+    document.summary.set("with_incomplete_advice", count);
   document.tables.push_back(std::move(table));
   for (report::DataTable* more : {&changes, &ways, &room}) {
     if (!more->rows.empty()) document.tables.push_back(std::move(*more));
@@ -519,7 +528,7 @@ std::string ways_text(const Cluster& cluster, const Instance& wanted, const Ways
   std::string text;
   for (const std::string& option : ways.options)
     text += fmt::format("It would fit with {}.\n", option);
-  if (ways.options.empty()) text += "No hail option would make it fit.\n";
+  if (ways.options.empty() && ways.are_all_tried) text += "No hail option would make it fit.\n";
   if (!ways.groups.empty()) {
     text += fmt::format(
         "It would fit in {} if the request named the group, because only that group's nodes are "
@@ -538,7 +547,7 @@ std::string ways_text(const Cluster& cluster, const Instance& wanted, const Ways
   if (ways.smaller) {
     text += fmt::format("Scaled down proportionally, it would fit now with {}.\n",
                         fitting_size_text(*ways.smaller, has_disks));
-  } else {
+  } else if (ways.are_all_tried) {
     text += "It would not fit now even if scaled down proportionally.\n";
   }
   if (ways.after_moves) {

@@ -14,6 +14,7 @@
 #include "ganeti/planning/growth.hpp"
 #include "ganeti/planning/make_room.hpp"
 #include "ganeti/planning/move_step.hpp"
+#include "ganeti/planning/search.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -42,22 +43,31 @@ std::vector<NodeId> nodes_that_cannot_be_emptied(const Cluster& cluster, const S
   return nodes;
 }
 
-/// The searches for room count only steps. If their plan exceeds the budget, they run again without
-/// the instance that takes longest. `search` gets the instances that must stay, and returns null if
-/// it finds no way. The result says whether its last plan fits.
-bool search_for_room(const MoveProblem& problem,
-                     const std::function<const Steps*(const std::vector<InstanceId>&)>& search) {
+/// Gets the instances that must stay, and returns null if it finds no way.
+using RoomSearch = std::function<const Steps*(const std::vector<InstanceId>&, WorkBudget&)>;
+
+/// The searches for room count only steps. If their plan exceeds its limits, they run again without
+/// the instance that takes longest, and these repetitions share `retries`. The result says whether
+/// the last plan fits.
+bool search_for_room(const MoveProblem& problem, const RoomSearch& search, WorkBudget& retries) {
+  constexpr std::int64_t kRetryParts = 4;
   constexpr std::size_t kMostStaying = 16;
   const auto seconds = [&](const BalanceStep& step) {
     return problem.budget.charge_of(step.instance, step.move.kind, step.before).seconds;
   };
   for (std::vector<InstanceId> staying; staying.size() < kMostStaying;) {
-    const Steps* steps = search(staying);
+    WorkBudget work = staying.empty() ? WorkBudget() : retries.share(kRetryParts);
+    const Steps* steps = search(staying, work);
     if (steps == nullptr) return false;
     if (problem.budget.allows(*steps)) return true;
     staying.push_back(std::ranges::max(*steps, {}, seconds).instance);
   }
   return false;
+}
+
+std::string_view shortage_text(const WorkBudget& retries) {
+  return retries.has_run_out() ? "; the search stopped at its limit of work, so a way may exist"
+                               : "";
 }
 
 Cluster with_staying(Cluster cluster, const std::vector<InstanceId>& staying) {
@@ -138,18 +148,21 @@ Result<MovePlan> room_for_new(const MoveProblem& problem, const aim::RoomForNew&
   options.also_from = nodes_that_cannot_be_emptied(cluster, problem.start, problem.part);
 
   MakeRoomResult made;
-  const auto search = [&](const std::vector<InstanceId>& staying) {
+  const auto search = [&](const std::vector<InstanceId>& staying, WorkBudget& work) {
     made = make_room(with_staying(cluster, staying), problem.start, problem.part, problem.options,
-                     question, options);
+                     question, options, work);
     return made.is_found ? &made.plan.steps : nullptr;
   };
-  const bool is_accepted = search_for_room(problem, search);
+  constexpr std::int64_t kRetryWork = 1'000'000;  // It takes a few seconds.
+  WorkBudget retries(kRetryWork);
+  const bool is_accepted = search_for_room(problem, search, retries);
   options.how.capacity_checks = false;
-  if (!is_accepted && !search_for_room(problem, search)) {
+  if (!is_accepted && !search_for_room(problem, search, retries)) {
     return fail(fmt::format(
-        "--make-room: no way was found to place an instance with {} in at most {} moves{}",
+        "--make-room: no way was found to place an instance with {} in at most {} moves{}{}",
         wanted.description, options.most_moves,
-        problem.budget.limits_effort() ? ", within the limits of the plan" : ""));
+        problem.budget.limits_effort() ? ", within the limits of the plan" : "",
+        shortage_text(retries)));
   }
 
   const bool fits_already = made.plan.steps.empty();
@@ -166,17 +179,21 @@ Result<MovePlan> room_for_new(const MoveProblem& problem, const aim::RoomForNew&
 Result<MovePlan> room_for_growth(const MoveProblem& problem, const aim::RoomForGrowth& wanted) {
   Result<RoomToGrow> room = RoomToGrow();
   bool has_overspent = false;
-  const bool is_found = search_for_room(problem, [&](const std::vector<InstanceId>& staying) {
+  const auto search = [&](const std::vector<InstanceId>& staying, WorkBudget& work) {
     has_overspent = !staying.empty();
     room = make_room_to_grow(with_staying(problem.cluster, staying),
                              with_staying(wanted.grown, staying), wanted.instance, problem.start,
-                             problem.part, problem.options);
+                             problem.part, problem.options, work);
     return room ? &room->plan.steps : nullptr;
-  });
-  if (is_found) return growth_plan(problem, wanted, std::move(*room));
-  return fail(fmt::format("--make-room: {} cannot grow: {}", problem.cluster[wanted.instance].name,
+  };
+  WorkBudget retries(4 * kBeamWork);
+  if (search_for_room(problem, search, retries))
+    return growth_plan(problem, wanted, std::move(*room));
+  return fail(fmt::format("--make-room: {} cannot grow: {}{}",
+                          problem.cluster[wanted.instance].name,
                           has_overspent ? "the moves that make room exceed the limits of the plan"
-                                        : room.error().message));
+                                        : room.error().message,
+                          shortage_text(retries)));
 }
 
 }  // namespace ballast::ganeti

@@ -32,6 +32,49 @@ struct Placed {
   std::vector<Instance> by_group;  ///< `record` may point into it
 };
 
+/// Finds out who would be stuck if a candidate fails global N+1. That takes a simulation of each
+/// node, which costs far more than the verdict. So after the first candidates, any stuck node will
+/// do, and the one that was stuck before is tried alone.
+class StuckFinder {
+ public:
+  /// All three must outlive this.
+  StuckFinder(const ScopedCluster& scope, const CapacityTest& all_nodes, WorkBudget& budget)
+      : scope_(scope), all_nodes_(all_nodes), budget_(budget), in_order_(budget.share(3)) {}
+
+  /// None if the work has run out. The first candidate always gets an answer.
+  std::optional<StuckNode> of(const Candidate& candidate) {
+    const NodeId primary = candidate.record->placement.primary;
+    const std::int64_t nodes = std::ssize(scope_.nodes);
+    const std::int64_t instances = scope_.instances.count();
+    if (!last_.is_none() && !budget_.allows()) return std::nullopt;
+    if (!last_.is_none() && !in_order_.allows()) {
+      const NodeId suspect = was_primary_ ? primary : last_;
+      if (suspect != alone_) {
+        one_node_.emplace(scope_, std::vector{alone_ = suspect});
+        budget_.spend(nodes + instances);
+      }
+      budget_.spend(nodes + instances / nodes);
+      if (auto stuck = one_node_->first_stuck(candidate)) return stuck;
+    }
+
+    const auto stuck = all_nodes_.first_stuck(candidate);
+    in_order_.spend(nodes + 2 * instances);
+    last_ = stuck ? stuck->node : primary;
+    was_primary_ = last_ == primary;
+    return stuck;
+  }
+
+ private:
+  const ScopedCluster& scope_;
+  const CapacityTest& all_nodes_;
+  WorkBudget& budget_;
+  WorkBudget in_order_;  ///< for finding the first stuck node
+  NodeId last_;
+  bool was_primary_ = false;  ///< `last_` was the candidate's own node
+  NodeId alone_;              ///< the node that `one_node_` tests
+  std::optional<CapacityTest> one_node_;
+};
+
 class Explaining {
  public:
   /// `wanted` is not in the scope's lists.
@@ -45,23 +88,30 @@ class Explaining {
     force_ = options.ignore_soft_errors || options.ignore_all_soft_errors;
   }
 
-  AllocationExplanation run(std::span<const Candidates> all) {
-    AllocationExplanation explanation;
+  std::vector<CandidateVerdict> verdicts(std::span<const Candidates> all,
+                                         WorkBudget& budget) const {
+    std::vector<CandidateVerdict> found;
     const NewOnShared pool(scope_, wanted_);
     const ScopedCluster& scope = pool.scope();
     const ScoreSheet table(cluster_, scope.states, scope.nodes);
     const Running base = table.running();
     const CapacityTest capacity(scope);
+    StuckFinder stuck(scope, capacity, budget);
     for (const Candidates& candidates : all) {
       for (const NodeId primary : candidates.primaries) {
         for (const NodeId secondary :
              candidates.is_pair ? candidates.secondaries : std::vector<NodeId>{NodeId()}) {
           if (secondary != primary)
-            explanation.candidates.push_back(
-                verdict(primary, secondary, pool, base, table, capacity));
+            found.push_back(verdict(primary, secondary, pool, base, table, capacity, stuck));
         }
       }
     }
+    return found;
+  }
+
+  [[nodiscard]] AllocationExplanation with_change(std::vector<CandidateVerdict> candidates) const {
+    AllocationExplanation explanation;
+    explanation.candidates = std::move(candidates);
     const bool fits = std::any_of(explanation.candidates.begin(), explanation.candidates.end(),
                                   [](const CandidateVerdict& one) { return !one.refusal; });
     if (!fits) {
@@ -101,7 +151,7 @@ class Explaining {
 
   [[nodiscard]] CandidateVerdict verdict(NodeId primary, NodeId secondary, const NewOnShared& pool,
                                          const Running& base, const ScoreSheet& table,
-                                         const CapacityTest& capacity) const {
+                                         const CapacityTest& capacity, StuckFinder& finder) const {
     CandidateVerdict result{primary, secondary, std::nullopt, 0, 0, {}};
     Placed placed;
     result.refusal = place(pool, wanted_, primary, secondary, placed);
@@ -123,7 +173,7 @@ class Explaining {
     }
     result.score += result.price;
     if (!options_.capacity_checks || capacity.holds({changes, &placed.record})) return result;
-    const auto stuck = capacity.first_stuck({changes, &placed.record});
+    const auto stuck = finder.of({changes, &placed.record});
     Refusal refusal{
         FailReason::N1, Rule::GlobalNPlusOne, stuck ? stuck->node : primary, -1, {}, 0, 0};
     if (stuck) {
@@ -142,15 +192,14 @@ class Explaining {
   bool force_ = false;
 };
 
-}  // namespace
-
-namespace alloc {
-
-AllocationExplanation explain_new(const ScopedCluster& whole, const NewInstance& wanted,
-                                  const std::optional<std::vector<std::string>>& restricted,
-                                  const AllocatorOptions& options, bool is_dedicated) {
+/// Calls `use` with the explainer of a new instance and its candidates. The result is empty if the
+/// request cannot be answered.
+template <class Result, class Use>
+Result explaining_new(const ScopedCluster& whole, const AllocateRequest& request,
+                      const AllocatorOptions& options, bool is_dedicated, const Use& use) {
   try {
     const Cluster& cluster = *whole.cluster;
+    const NewInstance& wanted = request.wanted;
     ScopedCluster scope = whole;
     if (wanted.group) {
       const auto group = find_group(cluster, *wanted.group);
@@ -158,7 +207,8 @@ AllocationExplanation explain_new(const ScopedCluster& whole, const NewInstance&
       scope = part_of_scope(whole, *group);
     }
     EngineOptions engine;
-    engine.restrict_to_nodes = options.restrict_to_nodes ? options.restrict_to_nodes : restricted;
+    engine.restrict_to_nodes =
+        options.restrict_to_nodes ? options.restrict_to_nodes : request.restrict_to_nodes;
     std::vector<Candidates> all;
     for (const GroupId id : group_ids(cluster)) {
       auto candidates =
@@ -166,17 +216,42 @@ AllocationExplanation explain_new(const ScopedCluster& whole, const NewInstance&
       if (candidates) all.push_back(std::move(*candidates));
     }
     const Record record{InstanceId(), &wanted.instance, Placement{}, true};
-    return Explaining(scope, record, options, is_dedicated).run(all);
+    return use(Explaining(scope, record, options, is_dedicated), all);
   } catch (const ReferenceDies&) {
     return {};
   }
 }
 
+}  // namespace
+
+namespace alloc {
+
+std::vector<CandidateVerdict> judge_new(const ScopedCluster& scope, const AllocateRequest& request,
+                                        const AllocatorOptions& options, bool is_dedicated,
+                                        WorkBudget& budget) {
+  return explaining_new<std::vector<CandidateVerdict>>(
+      scope, request, options, is_dedicated,
+      [&](const Explaining& explaining, std::span<const Candidates> all) {
+        return explaining.verdicts(all, budget);
+      });
+}
+
+AllocationExplanation explain_new(const ScopedCluster& scope, const AllocateRequest& request,
+                                  const AllocatorOptions& options, bool is_dedicated,
+                                  WorkBudget& budget) {
+  return explaining_new<AllocationExplanation>(
+      scope, request, options, is_dedicated,
+      [&](const Explaining& explaining, std::span<const Candidates> all) {
+        return explaining.with_change(explaining.verdicts(all, budget));
+      });
+}
+
 AllocationExplanation explain_mirror(const ScopedCluster& scope, const Record& record,
-                                     const Candidates& candidates,
-                                     const AllocatorOptions& options) {
+                                     const Candidates& candidates, const AllocatorOptions& options,
+                                     WorkBudget& budget) {
   try {
-    return Explaining(scope, record, options, false).run(std::span(&candidates, 1));
+    const Explaining explaining(scope, record, options, false);
+    return explaining.with_change(explaining.verdicts(std::span(&candidates, 1), budget));
   } catch (const ReferenceDies&) {
     return {};
   }
@@ -376,7 +451,7 @@ bool can_moves_help(const AllocationExplanation& explanation) {
 std::vector<NodeId> stuck_nodes(const AllocationExplanation& explanation) {
   std::vector<NodeId> nodes;
   for (const CandidateVerdict& one : explanation.candidates) {
-    if (one.refusal->rule == Rule::GlobalNPlusOne) nodes.push_back(one.refusal->node);
+    if (!one.stuck_instance.empty()) nodes.push_back(one.refusal->node);
   }
   std::sort(nodes.begin(), nodes.end());
   nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());
@@ -402,22 +477,25 @@ Scene scene_of(const ScopedCluster& scope) {
 }
 
 void look_for_room(const ScopedCluster& scope, const AllocateRequest& request,
-                   const AllocatorOptions& options, std::size_t most_moves,
+                   const MakeRoomOptions& room, WorkBudget& budget,
                    AllocationExplanation& explanation) {
-  if (!is_usual(request.wanted) || !can_moves_help(explanation)) return;
-  explanation.moves_sought = most_moves;
+  if (!is_usual(request.wanted) || !can_moves_help(explanation) || !budget.allows()) return;
+  explanation.moves_sought = room.most_moves;
   const Scene scene = scene_of(scope);
   BalanceOptions balance;
-  balance.ignore_soft_errors = options.ignore_soft_errors || options.ignore_all_soft_errors;
-  MakeRoomOptions room;
-  room.most_moves = most_moves;
-  room.how = options;
-  room.also_from = stuck_nodes(explanation);
-  for (const Part& part : parts_of(scene.cluster, scene.state)) {
-    const Group& group = scene.cluster[part.group];
-    const auto& name = request.wanted.group;
-    if (name && !is_called(group, *name)) continue;
-    MakeRoomResult found = make_room(scene.cluster, scene.state, part, balance, request, room);
+  balance.ignore_soft_errors = room.how.ignore_soft_errors || room.how.ignore_all_soft_errors;
+  MakeRoomOptions search = room;
+  search.also_from = stuck_nodes(explanation);
+  std::vector<Part> parts = parts_of(scene.cluster, scene.state);
+  if (const auto& name = request.wanted.group) {
+    std::erase_if(parts,
+                  [&](const Part& part) { return !is_called(scene.cluster[part.group], *name); });
+  }
+  for (std::int64_t left = std::ssize(parts); const Part& part : parts) {
+    if (!budget.allows()) return;
+    WorkBudget share = budget.share(left--);
+    MakeRoomResult found =
+        make_room(scene.cluster, scene.state, part, balance, request, search, share);
     if (!found.is_found || found.plan.steps.empty()) continue;
     explanation.room = MadeRoom{std::move(found.plan.steps), std::move(found.nodes)};
     return;

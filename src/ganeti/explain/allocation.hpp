@@ -29,7 +29,8 @@ struct CandidateVerdict {
   std::optional<Refusal> refusal;   ///< none: it fits
   double score = 0;                 ///< where it fits, the price included
   double price = 0;                 ///< by how much breaches of priced rules raise it
-  std::string stuck_instance = {};  ///< rule GlobalNPlusOne: whose escape fails, on refusal->node
+  std::string stuck_instance = {};  ///< rule GlobalNPlusOne: whose escape fails, on refusal->node;
+                                    ///< empty if there was no work left to find that out
   /// Where it fits on a dedicated cluster: what is compared there, which has no score.
   std::optional<alloc::Metric> dedicated = {};
 };
@@ -63,6 +64,7 @@ struct WaysIn {
   std::optional<FittingSize> less_disk;    ///< likewise
   std::optional<FittingSize> smaller;      ///< all in proportion, now
   std::optional<FittingSize> after_moves;  ///< all in proportion, larger than `smaller`
+  bool are_all_tried = true;  ///< the work sufficed for the options, groups and sizes that fit now
 };
 
 struct AllocationExplanation {
@@ -72,6 +74,7 @@ struct AllocationExplanation {
                                  ///< as something fits or moves cannot help
   std::optional<MadeRoom> room;
   std::optional<WaysIn> ways;  ///< only where nothing fits and all is asked for
+  bool is_complete = true;     ///< false if the work ran out, so that better advice may exist
 };
 
 /// What a request asks of one instance. Only for new ones room is looked for; where a moved one
@@ -89,7 +92,8 @@ struct InstanceExplanation {
 
 /// One entry per instance, in the order of the request, each on the cluster as it is when its turn
 /// comes. Without `all`, instances that move somewhere are left out (others never are), and room is
-/// only looked for by single moves. Quadratic in the nodes where pairs are asked for.
+/// only looked for by single moves. Quadratic in the nodes where pairs are asked for. All
+/// searches for advice share one budget of work.
 std::vector<InstanceExplanation> explain_request(const Cluster& cluster, const State& state,
                                                  const Request& request,
                                                  const AllocatorOptions& options, bool all);

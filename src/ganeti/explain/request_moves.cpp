@@ -9,8 +9,10 @@
 #include <functional>
 #include <iterator>
 
+#include "core/collect.hpp"
 #include "core/numbers.hpp"
 #include "ganeti/allocate/evacuate.hpp"
+#include "ganeti/allocate/failure_check.hpp"
 #include "ganeti/explain/allocation.hpp"
 #include "ganeti/loading/pipeline.hpp"
 #include "ganeti/model/messages.hpp"
@@ -141,6 +143,43 @@ AllocationExplanation explain_move(const ScopedCluster& scope, const Record& rec
 
 }  // namespace alloc
 
+namespace {
+
+/// The work for the advice of one request. It takes about half a second on 20 nodes, and a few
+/// seconds at most.
+std::int64_t advice_work(const Cluster& cluster) {
+  constexpr std::int64_t kLeast = 60'000;
+  constexpr std::int64_t kPerNode = 2'500;
+  constexpr std::int64_t kMost = 600'000;
+  return std::min(kMost, kLeast + kPerNode * std::ssize(cluster.nodes));
+}
+
+/// The work of one global N+1 test. Counting usually decides it, but on a nearly full cluster it
+/// takes simulations, which cost hundreds of times as much.
+std::int64_t work_of_test(const alloc::ScopedCluster& scope) {
+  constexpr std::int64_t kLeast = 4;
+  constexpr std::int64_t kEffortPerWork = 50;
+  const alloc::Scene scene = alloc::scene_of(scope);
+  alloc::FailureCheck check(scene.cluster, scene.state);
+  std::vector<NodeId> unsure = filtered(scope.nodes, [&](NodeId node) {
+    return check.simulator().count(node, 2) != alloc::Verdict::Holds;
+  });
+  const std::int64_t before = check.effort();
+  (void)check.holds(unsure);
+  return kLeast + (check.effort() - before) / kEffortPerWork;
+}
+
+/// Into how many parts the work is divided when the instance at `position` has its turn. A request
+/// goes on after a rejection only if the instance names its group.
+std::int64_t advice_parts(const Request& request, std::size_t position) {
+  constexpr std::int64_t kMost = 4;
+  const auto* several = std::get_if<MultiAllocateRequest>(&request);
+  if (several == nullptr || !several->wanted[position].group) return 1;
+  return std::min(kMost, static_cast<std::int64_t>(several->wanted.size() - position));
+}
+
+}  // namespace
+
 std::vector<InstanceExplanation> explain_request(const Cluster& cluster, const State& state,
                                                  const Request& request,
                                                  const AllocatorOptions& options, bool all) {
@@ -150,18 +189,32 @@ std::vector<InstanceExplanation> explain_request(const Cluster& cluster, const S
   const auto* allocate = std::get_if<AllocateRequest>(&request);
   const std::optional<std::vector<std::string>> restricted =
       allocate == nullptr ? std::nullopt : allocate->restrict_to_nodes;
+  WorkBudget budget(advice_work(cluster));
+  // The instances that fit must leave most of the work to one that does not.
+  WorkBudget for_candidates = budget.share(4);
+  MakeRoomOptions room;
+  room.most_moves = all ? kMostMoves : 1;
+  room.how = options;
   alloc::Watch watch;
   watch.allocation = [&](const alloc::ScopedCluster& scope, const NewInstance& wanted) {
+    const AllocateRequest one{wanted, restricted};
     auto explanation =
-        alloc::explain_new(scope, wanted, restricted, options, is_dedicated(cluster, request));
-    alloc::look_for_room(scope, {wanted, restricted}, options, all ? kMostMoves : 1, explanation);
-    if (all) alloc::look_for_ways(scope, {wanted, restricted}, options, kMostMoves, explanation);
+        alloc::explain_new(scope, one, options, is_dedicated(cluster, request), for_candidates);
+    WorkBudget share = budget.share(advice_parts(request, result.size()));
+    if (!explanation.candidates.empty() &&
+        std::ranges::all_of(explanation.candidates, [](const CandidateVerdict& candidate) {
+          return candidate.refusal.has_value();
+        })) {
+      room.test_work = options.capacity_checks ? work_of_test(scope) : 0;
+      (all ? alloc::look_for_ways : alloc::look_for_room)(scope, one, room, share, explanation);
+    }
+    explanation.is_complete = !share.has_run_out();
     result.push_back({wanted.instance, Role::New, std::move(explanation)});
   };
   watch.mirroring = [&](const alloc::ScopedCluster& scope, const alloc::Record& record,
                         const alloc::Candidates& candidates) {
     result.push_back({*record.instance, Role::Mirrored,
-                      alloc::explain_mirror(scope, record, candidates, options)});
+                      alloc::explain_mirror(scope, record, candidates, options, for_candidates)});
   };
   watch.evacuation = [&](const alloc::ScopedCluster& scope, const alloc::Record& record,
                          const alloc::Evacuator::Plan& plan, bool moves) {

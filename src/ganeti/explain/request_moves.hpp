@@ -7,28 +7,37 @@
 #include "ganeti/allocate/evacuate.hpp"
 #include "ganeti/explain/allocation.hpp"
 #include "ganeti/explain/explain.hpp"
+#include "ganeti/planning/make_room.hpp"
 
 namespace ballast::ganeti::alloc {
 
 // The parts of request explanations, each on the scope as it is when an instance's turn comes.
 
-/// `restricted`: the request's own list of nodes. Without the search for room.
-AllocationExplanation explain_new(const ScopedCluster& scope, const NewInstance& wanted,
-                                  const std::optional<std::vector<std::string>>& restricted,
-                                  const AllocatorOptions& options, bool is_dedicated);
+/// The verdict on every candidate. `budget` pays only for naming the instances that global N+1
+/// would leave without a node.
+std::vector<CandidateVerdict> judge_new(const ScopedCluster& scope, const AllocateRequest& request,
+                                        const AllocatorOptions& options, bool is_dedicated,
+                                        WorkBudget& budget);
+
+/// The same with the smallest change, but without the search for room.
+AllocationExplanation explain_new(const ScopedCluster& scope, const AllocateRequest& request,
+                                  const AllocatorOptions& options, bool is_dedicated,
+                                  WorkBudget& budget);
 
 /// A secondary for `record`, which has left its primary's lists: what search_pairs() is asked.
 AllocationExplanation explain_mirror(const ScopedCluster& scope, const Record& record,
-                                     const Candidates& candidates, const AllocatorOptions& options);
+                                     const Candidates& candidates, const AllocatorOptions& options,
+                                     WorkBudget& budget);
 
-/// Looks for moves of existing instances that make room, where moves can help at all.
+/// Looks for moves of existing instances that make room, where moves can help at all. `room` gives
+/// the limits of the search and the allocator's options.
 void look_for_room(const ScopedCluster& scope, const AllocateRequest& request,
-                   const AllocatorOptions& options, std::size_t most_moves,
+                   const MakeRoomOptions& room, WorkBudget& budget,
                    AllocationExplanation& explanation);
 
-/// Options and sizes with which it would fit, where it does not.
+/// The moves, options and sizes with which it would fit, if it fits on no candidate.
 void look_for_ways(const ScopedCluster& scope, const AllocateRequest& request,
-                   const AllocatorOptions& options, std::size_t most_moves,
+                   const MakeRoomOptions& room, WorkBudget& budget,
                    AllocationExplanation& explanation);
 
 /// A scope as a cluster: instances that the run has placed stand at its end.

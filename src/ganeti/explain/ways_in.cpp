@@ -1,21 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What would let an instance in.
-#include <fmt/format.h>
-
+// The options, groups and sizes that would let an instance in.
 #include <algorithm>
-#include <cmath>
 
 #include "core/collect.hpp"
 #include "core/contains.hpp"
-#include "core/find.hpp"
-#include "core/numbers.hpp"
+#include "ganeti/allocate/emptying.hpp"
 #include "ganeti/balance/limits.hpp"
 #include "ganeti/explain/allocation.hpp"
-#include "ganeti/explain/explain.hpp"
 #include "ganeti/explain/request_moves.hpp"
-#include "ganeti/model/messages.hpp"
+#include "ganeti/model/lookup.hpp"
 #include "ganeti/model/storage_units.hpp"
-#include "ganeti/model/tags.hpp"
 
 namespace ballast::ganeti::alloc {
 namespace {
@@ -48,15 +42,19 @@ InstanceSpec least_of(const Cluster& cluster) {
 
 class Ways {
  public:
-  Ways(const ScopedCluster& scope, const AllocateRequest& request, const AllocatorOptions& options,
-       std::size_t most_moves)
+  Ways(const ScopedCluster& scope, const AllocateRequest& request, const MakeRoomOptions& room,
+       WorkBudget& budget)
       : scope_(scope),
         scene_(scene_of(scope)),
+        capacity_(scope),
         request_(request),
-        options_(options),
-        most_moves_(most_moves),
+        room_(room),
+        options_(room.how),
+        budget_(budget),
+        probes_(budget.share(2)),
         least_(least_of(scene_.cluster)) {}
 
+  /// The ways that need no moves.
   WaysIn find() {
     WaysIn ways;
     ways.options = options();
@@ -73,24 +71,111 @@ class Ways {
       if (step > 0)
         ways.less_disk = size_of(sized(wanted.memory_mib, step, wanted.vcpus, kFine), 0);
     }
-    const std::int64_t now =
+    fitting_step_ =
         largest_step([&](std::int64_t part) { return fits(in_proportion(part)); }, kScale);
-    if (now > 0) ways.smaller = size_of(in_proportion(now), 0);
-    if (most_moves_ > 0) ways.after_moves = after_moves(now);
+    if (fitting_step_ > 0) ways.smaller = size_of(in_proportion(fitting_step_), 0);
+    ways.are_all_tried = !probes_.has_run_out();
     return ways;
+  }
+
+  /// Bisects between what find() has found to fit and what was asked for, which found no room.
+  std::optional<FittingSize> after_moves() {
+    // The first probes decide most about the result, so they get most of the work.
+    constexpr std::int64_t kProbeParts = 3;
+    std::size_t moves = 0;
+    const std::int64_t step = last_accepted(fitting_step_, kScale, [&](std::int64_t middle) {
+      const auto found = moves_for(in_proportion(middle), true, budget_.share(kProbeParts));
+      moves = found.value_or(moves);
+      return found.has_value();
+    });
+    if (step == fitting_step_) return std::nullopt;
+
+    const AllocateRequest request = in_proportion(step);
+    if (moves > 1)
+      moves = std::min(moves, moves_for(request, false, budget_.share(1)).value_or(moves));
+    return size_of(request, moves);
   }
 
  private:
   static constexpr std::int64_t kAll = kScale;
   static constexpr std::int64_t kFine = 4096;  ///< steps of disks alone
 
-  [[nodiscard]] bool fits(const AllocateRequest& request, const AllocatorOptions& how) const {
+  /// The nodes that have room for an instance, apart from global N+1. Those with most memory are
+  /// first.
+  struct OpenNodes {
+    std::vector<NodeId> primaries;
+    std::vector<NodeId> secondaries;  ///< a single none if the instance needs only one node
+    [[nodiscard]] std::int64_t candidates() const {
+      return std::ssize(primaries) * std::ssize(secondaries);
+    }
+  };
+
+  /// Empty if the allocator would test no candidate for global N+1.
+  [[nodiscard]] OpenNodes open_nodes(const NewInstance& wanted, const AllocatorOptions& how) const {
+    if (!how.capacity_checks) return {};
+    const Cluster& cluster = scene_.cluster;
+    const auto& names = how.restrict_to_nodes ? how.restrict_to_nodes : request_.restrict_to_nodes;
+    std::vector<NodeId> nodes = filtered(scope_.nodes, [&](NodeId id) {
+      return !cluster[id].is_offline && (!names || contains(*names, cluster[id].name)) &&
+             (!wanted.group || is_called(cluster[cluster[id].group], *wanted.group));
+    });
+    std::ranges::stable_sort(nodes, std::greater(),
+                             [&](NodeId id) { return available_mem(cluster[id], scope_[id]); });
+
+    const bool force = how.ignore_soft_errors || how.ignore_all_soft_errors;
+    const bool is_pair = wanted.required_nodes == 2;
+    OpenNodes open;
+    if (!is_pair) open.secondaries.emplace_back();
+    NodeState after;
+    for (const NodeId node : nodes) {
+      Record record{InstanceId(), &wanted.instance, Placement{}, true};
+      if (!place_primary(scope_, record, node, is_pair ? node : NodeId(), force, after) &&
+          !capacity_.surely_fails(record))
+        open.primaries.push_back(node);
+      if (is_pair &&
+          !place_secondary(scope_, record, node, node, how.ignore_all_soft_errors, after))
+        open.secondaries.push_back(node);
+    }
+    return open;
+  }
+
+  /// False, too, if the work does not suffice to test so many candidates.
+  [[nodiscard]] bool is_accepted(const AllocateRequest& request, AllocatorOptions how,
+                                 std::int64_t candidates) {
+    const std::int64_t work = 2 * std::ssize(scope_.nodes) +
+                              std::ssize(scene_.cluster.instances) / 8 +
+                              room_.test_work * candidates;
+    if (!probes_.allows(work)) return false;
+    probes_.spend(work);
+    how.lists_instances = false;
     return answer_request(scene_.cluster, scene_.state, request, how).success;
   }
-  [[nodiscard]] bool fits(const AllocateRequest& request) const { return fits(request, options_); }
+
+  // The allocator may test every candidate, but the few with most memory usually settle the
+  // question.
+  [[nodiscard]] bool fits(const AllocateRequest& request, const AllocatorOptions& how) {
+    constexpr std::size_t kFew = 2;
+    constexpr std::int64_t kFewCandidates = kFew * kFew;
+    if (!probes_.allows()) return false;
+    probes_.spend(std::ssize(scope_.nodes));
+    const OpenNodes open = open_nodes(request.wanted, how);
+    if (open.candidates() > kFewCandidates) {
+      AllocatorOptions on_few = how;
+      on_few.restrict_to_nodes.emplace();
+      for (const std::span<const NodeId> nodes :
+           {std::span(open.primaries), std::span(open.secondaries)}) {
+        for (const NodeId node : nodes.first(std::min(kFew, nodes.size()))) {
+          if (!node.is_none()) on_few.restrict_to_nodes->push_back(scene_.cluster[node].name);
+        }
+      }
+      if (is_accepted(request, on_few, kFewCandidates)) return true;
+    }
+    return is_accepted(request, how, open.candidates());
+  }
+  [[nodiscard]] bool fits(const AllocateRequest& request) { return fits(request, options_); }
 
   /// Each option by itself; where none is enough, all together.
-  [[nodiscard]] std::vector<std::string> options() const {
+  [[nodiscard]] std::vector<std::string> options() {
     std::vector<std::string> found;
     const auto try_toggled = [&](const std::string& name, auto... flags) {
       AllocatorOptions how = options_;
@@ -109,7 +194,7 @@ class Ways {
     return found;
   }
 
-  [[nodiscard]] std::vector<std::string> groups() const {
+  [[nodiscard]] std::vector<std::string> groups() {
     std::vector<std::string> found;
     if (request_.wanted.group || !options_.capacity_checks) return found;
     for (const Group& group : scene_.cluster.groups) {
@@ -165,386 +250,57 @@ class Ways {
   }
 
   template <class Make>
-  [[nodiscard]] std::optional<FittingSize> largest(std::int64_t whole, Make make) const {
+  [[nodiscard]] std::optional<FittingSize> largest(std::int64_t whole, Make make) {
     const std::int64_t found =
         largest_step([&](std::int64_t value) { return fits(make(value)); }, whole);
     if (found == 0) return std::nullopt;
     return size_of(make(found), 0);
   }
 
-  [[nodiscard]] std::optional<MadeRoom> room_for(const AllocateRequest& request) const {
-    AllocationExplanation explained = explain_new(scope_, request.wanted, request.restrict_to_nodes,
-                                                  options_, is_dedicated(scene_.cluster, request));
-    look_for_room(scope_, request, options_, most_moves_, explained);
-    return std::move(explained.room);
-  }
+  /// The length of a way that makes room for the request.
+  [[nodiscard]] std::optional<std::size_t> moves_for(const AllocateRequest& request,
+                                                     bool takes_first, WorkBudget budget) const {
+    const std::int64_t candidates =
+        std::ssize(scope_.nodes) *
+        (request.wanted.required_nodes == 2 ? std::ssize(scope_.nodes) : 1);
+    const std::int64_t work =
+        candidates / 4 + room_.test_work * open_nodes(request.wanted, options_).candidates();
+    if (!budget.allows(work)) return std::nullopt;
+    budget.spend(work);
+    AllocationExplanation explained;
+    WorkBudget for_candidates = budget.share(8);
+    explained.candidates =
+        judge_new(scope_, request, options_, is_dedicated(scene_.cluster, request), for_candidates);
 
-  /// Between what fits now and what was asked for, which found no room.
-  [[nodiscard]] std::optional<FittingSize> after_moves(std::int64_t now) const {
-    std::optional<FittingSize> found;
-    last_accepted(now, kScale, [&](std::int64_t middle) {
-      const AllocateRequest request = in_proportion(middle);
-      const auto room = room_for(request);
-      if (room) found = size_of(request, room->moves.size());
-      return room.has_value();
-    });
-    return found;
+    MakeRoomOptions room = room_;
+    room.takes_first = takes_first;
+    look_for_room(scope_, request, room, budget, explained);
+    return explained.room ? std::optional(explained.room->moves.size()) : std::nullopt;
   }
 
   const ScopedCluster& scope_;
   Scene scene_;
+  CapacityTest capacity_;
   const AllocateRequest& request_;
+  const MakeRoomOptions& room_;
   const AllocatorOptions& options_;
-  std::size_t most_moves_;
+  WorkBudget& budget_;
+  WorkBudget probes_;              ///< the share of fits()
+  std::int64_t fitting_step_ = 0;  ///< the largest of in_proportion() that fits now
   InstanceSpec least_;
 };
 
 }  // namespace
 
 void look_for_ways(const ScopedCluster& scope, const AllocateRequest& request,
-                   const AllocatorOptions& options, std::size_t most_moves,
+                   const MakeRoomOptions& room, WorkBudget& budget,
                    AllocationExplanation& explanation) {
-  const bool fits = std::any_of(explanation.candidates.begin(), explanation.candidates.end(),
-                                [](const CandidateVerdict& one) { return !one.refusal; });
-  if (fits || explanation.candidates.empty()) return;
-  Ways ways(scope, request, options, explanation.room ? 0 : most_moves);
+  // The cheap advice comes first. Then the size that was asked for gets half of the rest.
+  Ways ways(scope, request, room, budget);
   explanation.ways = ways.find();
-}
-
-}  // namespace ballast::ganeti::alloc
-
-namespace ballast::ganeti {
-namespace {
-
-constexpr std::size_t kMostRules = 12;
-
-std::int64_t missing_of(const Refusal& refusal) {
-  return truncated(std::ceil(refusal.wanted - refusal.available));
-}
-
-void lift_units(const Refusal& refusal, const Node& node, NodeState& state) {
-  const auto left = floored(refusal.available);
-  for (const StorageUnit& unit : node.units) {
-    if (unit.key != refusal.unit) continue;
-    Capacity& capacity = state.capacities[static_cast<std::size_t>(unit.capacity)];
-    if (const UnitRule* rule = unit_rule(refusal.rule); rule != nullptr && rule->kept != nullptr) {
-      capacity.*rule->kept = std::min(capacity.*rule->kept, left);
-    } else {
-      capacity.total_mib += missing_of(refusal);
-      capacity.free_mib += missing_of(refusal);
-      capacity.forth_free_mib += missing_of(refusal);
-    }
-  }
-}
-
-void add_missing_unit(const Refusal& refusal, Node& node, NodeState& state) {
-  StorageUnit unit;
-  unit.key = refusal.unit;
-  unit.capacity = static_cast<std::int32_t>(state.capacities.size());
-  unit.total_mib = unit.free_mib = truncated(refusal.wanted);
-  Capacity capacity;
-  capacity.total_mib = capacity.free_mib = capacity.forth_free_mib = unit.total_mib;
-  state.capacities.push_back(capacity);
-  const auto place = std::ranges::lower_bound(node.units, unit.key, {}, &StorageUnit::key);
-  node.units.insert(place, std::move(unit));
-}
-
-std::vector<TagId> tags_in_the_way(const NodeState& state, const Instance& instance) {
-  return filtered(instance.exclusion_tags,
-                  [&](TagId tag) { return primaries_with(state, tag) > 0; });
-}
-
-bool lift_disk(const Refusal& refusal, Node& node, NodeState& state) {
-  const auto left = floored(refusal.available);
-  const std::int64_t whole = missing_of(refusal) + 1;
-  if (unit_rule(refusal.rule) != nullptr) {
-    lift_units(refusal, node, state);
-    return true;
-  }
-  switch (refusal.rule) {
-    case Rule::DiskFree:
-      state.free_disk += whole;
-      [[fallthrough]];
-    case Rule::ForthcomingDisk:
-      state.forth_free_disk += whole;
-      return true;
-    case Rule::DiskLowWater:
-    case Rule::ForthcomingDiskLowWater:
-      node.low_disk = std::min(node.low_disk, left);
-      return true;
-    case Rule::NodeReserve:
-      node.disk_reserve = std::min(node.disk_reserve, left);
-      return true;
-    case Rule::UnitMissing:
-      if (refusal.unit.is_none()) return false;
-      add_missing_unit(refusal, node, state);
-      return true;
-    case Rule::UnitForbidden:
-      for (StorageUnit& unit : node.units) {
-        if (unit.key == refusal.unit) unit.is_forbidden = false;
-      }
-      return true;
-    default:
-      return false;
-  }
-}
-
-bool lift_instance_rule(const Refusal& refusal, Cluster& cluster, NodeState& state,
-                        Instance& instance) {
-  switch (refusal.rule) {
-    case Rule::PolicyMemory:
-      instance.memory_mib = truncated(refusal.available);
-      return true;
-    case Rule::PolicyCpu:
-      instance.vcpus = truncated(refusal.available);
-      return true;
-    case Rule::PolicyDiskSize:
-      if (refusal.disk >= 0)
-        instance.disks[static_cast<std::size_t>(refusal.disk)].size_mib =
-            truncated(refusal.available);
-      return refusal.disk >= 0;
-    case Rule::ExclusionTag:
-      for (const TagId tag : tags_in_the_way(state, instance))
-        std::erase(instance.exclusion_tags, tag);
-      return true;
-    case Rule::Migration:
-      for (const Node& node : cluster.nodes) {
-        auto& received = cluster.nodes[refusal.node.index()].receivable_tags;
-        received.insert(received.end(), node.migration_tags.begin(), node.migration_tags.end());
-        std::ranges::sort(received);
-        received.erase(std::unique(received.begin(), received.end()), received.end());
-      }
-      return true;
-    case Rule::Pinned:
-    case Rule::KeptApart:
-    case Rule::KeptTogether:
-      std::erase(instance.rules, refusal.placement_rule);
-      return true;
-    case Rule::InstanceKept:
-      instance.is_kept = false;
-      return true;
-    default:
-      return false;
-  }
-}
-
-/// "40960 MiB more memory"
-std::string more_of(const Refusal& refusal, std::string_view what, std::string_view where) {
-  return fmt::format("free {} MiB more {} on {}", missing_of(refusal) + 1, what, where);
-}
-
-/// Freeing space cannot help if the disk is larger than the whole unit.
-std::string more_of_unit(const Cluster& cluster, const NodeState& state, const Refusal& refusal) {
-  const Node& node = cluster[refusal.node];
-  const std::string name = to_string(cluster[refusal.unit]);
-  const StorageUnit* unit = find_by(node.units, refusal.unit, &StorageUnit::key);
-  const bool is_too_small =
-      unit != nullptr &&
-      static_cast<double>(state.capacities[static_cast<std::size_t>(unit->capacity)].total_mib) <
-          refusal.wanted;
-  return is_too_small
-             ? fmt::format("extend {} on {} by {} MiB", name, node.alias, missing_of(refusal))
-             : fmt::format("free {} MiB more in {} on {}", missing_of(refusal), name, node.alias);
-}
-
-}  // namespace
-
-bool lift(const Refusal& refusal, Cluster& cluster, NodeState& state, Instance& instance) {
-  if (refusal.node.is_none()) return false;
-  Node& node = cluster.nodes[refusal.node.index()];
-  switch (refusal.rule) {
-    case Rule::MemoryUnallocated:
-    case Rule::NPlusOne:
-    case Rule::SecondaryMemory:
-      node.total_mem += static_cast<double>(missing_of(refusal) + 1);
-      state.forth_free_mem += missing_of(refusal) + 1;
-      return true;
-    case Rule::ForthcomingMemory:
-      state.forth_free_mem += missing_of(refusal) + 1;
-      return true;
-    case Rule::MemoryReserve:
-      node.memory_reserve = floored(refusal.available);
-      return true;
-    case Rule::Spindles:
-      node.total_spindles += missing_of(refusal) + 1;
-      state.free_spindles += missing_of(refusal) + 1;
-      [[fallthrough]];
-    case Rule::ForthcomingSpindles:
-      state.forth_free_spindles += missing_of(refusal) + 1;
-      return refusal.wanted >= 0;
-    case Rule::SpindleRatio:
-    case Rule::ForthcomingSpindleRatio:
-      node.high_spindles = refusal.wanted;
-      return true;
-    case Rule::CpuRatio:
-    case Rule::ForthcomingCpuRatio:
-      node.vcpu_ratio = refusal.wanted;
-      return true;
-    case Rule::NodeExcluded:
-      node.takes_nothing = false;
-      return true;
-    default:
-      return lift_disk(refusal, node, state) ||
-             lift_instance_rule(refusal, cluster, state, instance);
-  }
-}
-
-std::string change_for(const Cluster& cluster, const NodeState& state, const Instance& instance,
-                       const Refusal& refusal) {
-  const std::string& where = cluster[refusal.node].alias;
-  const std::string left = fixed(std::max(0.0, std::floor(refusal.available)), 0);
-  switch (refusal.rule) {
-    case Rule::MemoryUnallocated:
-    case Rule::NPlusOne:
-    case Rule::SecondaryMemory:
-    case Rule::ForthcomingMemory:
-      return more_of(refusal, "memory", where);
-    case Rule::MemoryReserve:
-      return fmt::format("--reserve memory@{}={}", where, left);
-    case Rule::DiskFree:
-    case Rule::ForthcomingDisk:
-      return more_of(refusal, "disk", where);
-    case Rule::UnitFull:
-    case Rule::ForthcomingUnitFull:
-      return more_of_unit(cluster, state, refusal);
-    case Rule::UnitMissing:
-      return fmt::format("add a storage unit {} to {}", to_string(cluster[refusal.unit]), where);
-    case Rule::NodeReserve:
-      return "--reserve=" + left;
-    case Rule::UnitReserve:
-      return fmt::format("--reserve={}={}", to_string(cluster[refusal.unit]), left);
-    case Rule::CpuRatio:
-    case Rule::ForthcomingCpuRatio:
-      return "--max-cpu=" + shown(std::ceil(refusal.wanted * 100) / 100);
-    case Rule::ExclusionTag: {
-      const auto text = [&](TagId tag) { return cluster.symbols[tag.index()]; };
-      return fmt::format("remove the tag {} from {}",
-                         joined(tags_in_the_way(state, instance), ", ", text), instance.alias);
-    }
-    case Rule::Pinned:
-    case Rule::KeptApart:
-    case Rule::KeptTogether:
-      return fmt::format("exempt {1} from {0}", cluster.rules[refusal.placement_rule].name,
-                         instance.alias);
-    case Rule::NodeExcluded:
-      return fmt::format("remove {}, which excludes {}", name_of_spec(cluster, refusal.rule_spec),
-                         where);
-    case Rule::InstanceKept:
-      return fmt::format("remove {}, which forbids moving {}",
-                         name_of_spec(cluster, refusal.rule_spec), instance.alias);
-    case Rule::UnitForbidden:
-      return fmt::format("remove {}, which forbids using {} on {}",
-                         name_of_spec(cluster, refusal.rule_spec), to_string(cluster[refusal.unit]),
-                         where);
-    default:
-      return fmt::format("remove the rule {} from {}", name_of(refusal.rule), where);
-  }
-}
-
-Lifted lift_all(const std::function<MaybeRefusal()>& attempt,
-                const std::function<bool(const Refusal&)>& lift_one) {
-  Lifted found;
-  while (found.refusals.size() < kMostRules) {
-    const MaybeRefusal why = attempt();
-    if (!why) {
-      found.is_all = true;
-      break;
-    }
-    const bool is_known = std::ranges::any_of(found.refusals, [&](const Refusal& one) {
-      return one.rule == why->rule && one.node == why->node && one.unit == why->unit &&
-             one.placement_rule == why->placement_rule && one.disk == why->disk;
-    });
-    if (is_known) break;
-    found.refusals.push_back(*why);
-    if (!lift_one(*why)) break;
-  }
-  return found;
-}
-
-Blockers BlockerSearch::of(InstanceId id, Move move, bool force) {
-  Blockers found;
-  const auto attempt = [&]() -> MaybeRefusal {
-    const auto effect = evaluate(lifted_, trial_, id, move, force);
-    return effect ? MaybeRefusal() : effect.error();
-  };
-  Instance& instance = lifted_.instances[id.index()];
-  const auto lift_one = [&](const Refusal& why) {
-    found.texts.push_back(refusal_text(cluster_, state_, cluster_[id], why));
-    if (why.node.is_none()) return false;
-    std::string change = change_for(lifted_, trial_[why.node], instance, why);
-    if (!contains(found.changes, change)) found.changes.push_back(std::move(change));
-    return lift(why, lifted_, trial_[why.node], instance);
-  };
-  Lifted all = lift_all(attempt, lift_one);
-  // Lifting a rule changes only the instance and the node that refused.
-  instance = cluster_[id];
-  for (const Refusal& why : all.refusals) {
-    if (why.node.is_none()) continue;
-    lifted_.nodes[why.node.index()] = cluster_[why.node];
-    trial_[why.node] = state_[why.node];
-  }
-  found.refusals = std::move(all.refusals);
-  found.is_all = all.is_all;
-  return found;
-}
-
-}  // namespace ballast::ganeti
-
-namespace ballast::ganeti::alloc {
-namespace {
-
-/// A copy whose nodes, cluster and instance can be given what they lack.
-class LiftedScope {
- public:
-  LiftedScope(const ScopedCluster& scope, const Record& record)
-      : cluster_(*scope.cluster), instance_(*record.instance), scope_(scope), record_(record) {
-    for (const NodeState* state : scope.states)
-      states_.push_back(state == nullptr ? NodeState() : *state);
-    scope_.cluster = &cluster_;
-    for (const NodeId node : scope.nodes) scope_.states[node.index()] = &states_[node.index()];
-    record_.instance = &instance_;
-  }
-  LiftedScope(const LiftedScope&) = delete;
-  LiftedScope& operator=(const LiftedScope&) = delete;
-
-  [[nodiscard]] const ScopedCluster& scope() const { return scope_; }
-  [[nodiscard]] const Record& record() const { return record_; }
-  bool lift_one(const Refusal& why) {
-    return !why.node.is_none() && lift(why, cluster_, states_[why.node.index()], instance_);
-  }
-
- private:
-  Cluster cluster_;
-  std::vector<NodeState> states_;
-  Instance instance_;
-  ScopedCluster scope_;
-  Record record_;
-};
-
-bool is_smaller(const SmallestChange& a, const SmallestChange& b) {
-  if (a.lifted.size() != b.lifted.size()) return a.lifted.size() < b.lifted.size();
-  const auto shortage = [](const SmallestChange& one) {
-    return std::abs(one.lifted.front().wanted - one.lifted.front().available);
-  };
-  return shortage(a) < shortage(b);
-}
-
-}  // namespace
-
-std::optional<SmallestChange> smallest_change(const ScopedCluster& scope, const Record& record,
-                                              const std::vector<CandidateVerdict>& candidates,
-                                              const CandidateTrial& attempt) {
-  constexpr std::size_t kMostCandidates = 400;
-  std::optional<SmallestChange> best;
-  for (std::size_t i = 0; i < std::min(candidates.size(), kMostCandidates); ++i) {
-    LiftedScope lifted(scope, record);
-    Lifted all = lift_all([&] { return attempt(lifted.scope(), lifted.record(), candidates[i]); },
-                          [&](const Refusal& why) { return lifted.lift_one(why); });
-    if (!all.is_all || all.refusals.empty()) continue;
-    SmallestChange change{candidates[i], std::move(all.refusals)};
-    if (!best || is_smaller(change, *best)) best = std::move(change);
-  }
-  return best;
+  WorkBudget for_room = budget.share(2);
+  look_for_room(scope, request, room, for_room, explanation);
+  if (!explanation.room) explanation.ways->after_moves = ways.after_moves();
 }
 
 }  // namespace ballast::ganeti::alloc

@@ -28,12 +28,13 @@ class GrowthSearch {
            grown[id].disk_mib >= cluster[id].disk_mib);
   }
 
-  Result<RoomToGrow> run() {
+  Result<RoomToGrow> run(WorkBudget& budget) {
     const auto placement = repair_goal(cluster_, part_);
     const MendTask task{cluster_, part_, options_, *placement};
     const std::size_t most_moves = std::min(kMostMoves, task.steps_left(0));
-    std::int64_t work = kBeamWork;
-    const MoveSequence way = beam_way(task, start_, aim(), most_moves, work);
+    std::int64_t work = 0;
+    MoveSequence way;
+    budget.lend(work, kBeamWork, 1, [&] { way = beam_way(task, start_, aim(), most_moves, work); });
     RoomToGrow room{plan_of_way(cluster_, start_, part_, options_, way), {}};
     TrialState trial(room.plan.state);
     if (!obstacles(trial).empty()) {
@@ -180,8 +181,8 @@ class GrowthSearch {
 
 Result<RoomToGrow> make_room_to_grow(const Cluster& cluster, const Cluster& grown, InstanceId id,
                                      const State& start, const Part& part,
-                                     const BalanceOptions& options) {
-  return GrowthSearch(cluster, grown, id, start, part, options).run();
+                                     const BalanceOptions& options, WorkBudget& budget) {
+  return GrowthSearch(cluster, grown, id, start, part, options).run(budget);
 }
 
 }  // namespace ballast::ganeti

@@ -8,6 +8,7 @@
 
 #include "core/result.hpp"
 #include "ganeti/balance/balance.hpp"
+#include "ganeti/planning/work_budget.hpp"
 
 namespace ballast::ganeti {
 
@@ -20,6 +21,6 @@ struct RoomToGrow {
 /// exceeds a limit on its nodes, and no further node fails N+1. An error says what is in the way.
 Result<RoomToGrow> make_room_to_grow(const Cluster& cluster, const Cluster& grown, InstanceId id,
                                      const State& start, const Part& part,
-                                     const BalanceOptions& options);
+                                     const BalanceOptions& options, WorkBudget& budget);
 
 }  // namespace ballast::ganeti

@@ -21,6 +21,7 @@
 #include "ganeti/model/move.hpp"
 #include "ganeti/model/node_ops.hpp"
 #include "ganeti/model/storage_units.hpp"
+#include "ganeti/planning/room_bound.hpp"
 
 namespace ballast::ganeti {
 
@@ -53,6 +54,9 @@ class RoomLack {
   /// Of the nodes that lack nothing in a role: the two with most memory to spare, and the one with
   /// least.
   [[nodiscard]] std::set<NodeId> some_that_fit() const;
+  /// How many nodes, or pairs of nodes, lack nothing.
+  [[nodiscard]] std::int64_t places() const;
+  [[nodiscard]] const std::vector<NodeId>& nodes() const { return nodes_; }
 
  private:
   using Lacks = std::array<double, 2>;  ///< as primary, as secondary
@@ -78,7 +82,7 @@ class RoomAim final : public WayAim {
   /// All arguments outlive it; what it does is taken from `work`.
   RoomAim(const Cluster& cluster, const State& state, const Part& part,
           const BalanceOptions& options, const AllocateRequest& question,
-          const AllocatorOptions& how, std::int64_t& work);
+          const MakeRoomOptions& room, std::int64_t& work);
 
   Help promise_of(InstanceId instance, std::size_t moves_left) override;
   Help help_of(InstanceId instance, const MoveEffect& effect) override;
@@ -96,6 +100,7 @@ class RoomAim final : public WayAim {
   const State& state_;
   const AllocateRequest& question_;
   const AllocatorOptions& how_;
+  std::int64_t test_work_;
   std::int64_t& work_;
   RoomLack lack_;
   bool has_place_;  ///< by the figures of single nodes
@@ -123,14 +128,15 @@ class RoomMaker {
  public:
   RoomMaker(const Cluster& cluster, const State& state, const Part& part,
             const BalanceOptions& options, const AllocateRequest& question,
-            const MakeRoomOptions& room)
+            const MakeRoomOptions& room, WorkBudget& budget)
       : cluster_(cluster),
         part_(part),
         options_(options),
         room_(room),
+        budget_(budget),
         wanted_(question.wanted.instance),
         trial_(state),
-        aim_(cluster, trial_.state(), part, options, question, room.how, work_),
+        aim_(cluster, trial_.state(), part, options, question, room, work_),
         promising_(aim_.lack().most_promising()),
         targets_(roomiest_first(cluster, state, part)) {
     const auto spared = std::span(promising_).first(std::min(kSpared, promising_.size()));
@@ -139,30 +145,51 @@ class RoomMaker {
   }
 
   MakeRoomResult run() {
-    const std::optional<MoveSequence> way =
-        aim_.is_reached() ? MoveSequence() : improved(guided_way());
+    const std::optional<MoveSequence> way = best_way();
     return {way.has_value(),
             plan_of_way(cluster_, trial_.state(), part_, options_, way.value_or(MoveSequence())),
             aim_.nodes()};
   }
 
  private:
+  std::optional<MoveSequence> best_way() {
+    const bool fits = aim_.is_reached();
+    // Without a loan, the aim has counted its effort below zero.
+    budget_.spend(-work_);
+    if (fits) return MoveSequence();
+    if (!may_make_room(cluster_, trial_.state(), aim_.lack().nodes(), wanted_, room_.most_moves))
+      return std::nullopt;
+    std::optional<MoveSequence> way = guided_way();
+    return way && room_.takes_first ? way : improved(std::move(way));
+  }
+
   /// From move to move the sequences go on after which least is lacking.
   std::optional<MoveSequence> guided_way() {
     std::vector<RoomSequence> sequences{{}};
     for (std::size_t length = 1; length <= room_.most_moves; ++length) {
       std::vector<RoomSequence> longer;
-      work_ = usual_work(part_) / 8;
-      for (const RoomSequence& sequence : sequences)
-        behind(sequence.way, [&] { extend(sequence, longer); });
+      // One part is kept for improved().
+      const auto parts = static_cast<std::int64_t>(room_.most_moves - length) + 2;
+      budget_.lend(work_, usual_work(part_) / 8, parts, [&] {
+        for (const RoomSequence& sequence : sequences) {
+          if (work_ > 0) behind(sequence.way, [&] { extend(sequence, longer); });
+        }
+      });
       sequences = best_different(std::move(longer));
-      work_ = usual_work(part_) / 8;
-      for (const RoomSequence& sequence : sequences) {
-        if (sequence.place.lack > 0 || work_ <= 0) break;
-        bool is_accepted = false;
-        behind(sequence.way, [&] { is_accepted = aim_.is_reached(); });
-        if (is_accepted) return sequence.way;
-      }
+
+      std::optional<MoveSequence> way;
+      budget_.lend(work_, usual_work(part_) / 8, parts, [&] { way = first_accepted(sequences); });
+      if (way) return way;
+    }
+    return std::nullopt;
+  }
+
+  std::optional<MoveSequence> first_accepted(const std::vector<RoomSequence>& sequences) {
+    for (const RoomSequence& sequence : sequences) {
+      if (sequence.place.lack > 0 || work_ <= 0) break;
+      bool is_accepted = false;
+      behind(sequence.way, [&] { is_accepted = aim_.is_reached(); });
+      if (is_accepted) return sequence.way;
     }
     return std::nullopt;
   }
@@ -176,15 +203,22 @@ class RoomMaker {
     // Where a way of three moves would be news and all of them are within reach, they are worth
     // more.
     const bool is_deep = known && known->size() > 3 && part_.nodes.size() <= kFewHosts;
-    work_ = usual_work(part_) * (is_deep ? 8 : 1);
     const WayScope scope{cluster_, options_, instances, targets_};
-    if (auto better = short_way(scope, trial_, aim_, limit, work_)) {
-      limit = cost_of(cluster_, *better);
-      known = std::move(better);
-    }
-    work_ = usual_work(part_) / (part_.nodes.size() <= kFewHosts ? 1 : 4);
-    const auto longer = way_by_end(scope, trial_, aim_, {{}, &wanted_}, limit, work_);
-    return longer ? longer : known;
+    budget_.lend(work_, usual_work(part_) * (is_deep ? 8 : 1), 2, [&] {
+      if (auto better = short_way(scope, trial_, aim_, limit, work_)) {
+        limit = cost_of(cluster_, *better);
+        known = std::move(better);
+      }
+    });
+    if (limit <= WayCost{kLeastByEnd, 0, 0} || (known && room_.takes_first)) return known;
+
+    budget_.lend(work_, usual_work(part_) / (part_.nodes.size() <= kFewHosts ? 1 : 4), 1, [&] {
+      if (auto longer = way_by_end(scope, trial_, aim_, {{}, &wanted_}, limit, work_))
+        known = std::move(longer);
+      work_ =
+          std::min<std::int64_t>(work_, 0);  // It uses all of its work without counting it down.
+    });
+    return known;
   }
 
   /// Calls `look` while the moves are made.
@@ -266,6 +300,7 @@ class RoomMaker {
   const Part& part_;
   const BalanceOptions& options_;
   const MakeRoomOptions& room_;
+  WorkBudget& budget_;
   const Instance& wanted_;
   TrialState trial_;
   std::int64_t work_ = 0;  ///< left for what is searched now
@@ -278,8 +313,8 @@ class RoomMaker {
 
 MakeRoomResult make_room(const Cluster& cluster, const State& state, const Part& part,
                          const BalanceOptions& options, const AllocateRequest& question,
-                         const MakeRoomOptions& room) {
-  return RoomMaker(cluster, state, part, options, question, room).run();
+                         const MakeRoomOptions& room, WorkBudget& budget) {
+  return RoomMaker(cluster, state, part, options, question, room, budget).run();
 }
 
 namespace {
@@ -301,13 +336,14 @@ std::vector<NodeId> possible_hosts(const Cluster& cluster, const Part& part,
 
 RoomAim::RoomAim(const Cluster& cluster, const State& state, const Part& part,
                  const BalanceOptions& options, const AllocateRequest& question,
-                 const AllocatorOptions& how, std::int64_t& work)
+                 const MakeRoomOptions& room, std::int64_t& work)
     : cluster_(cluster),
       state_(state),
       question_(question),
-      how_(how),
+      how_(room.how),
+      test_work_(room.test_work),
       work_(work),
-      lack_(cluster, state, possible_hosts(cluster, part, question, how), question.wanted.instance,
+      lack_(cluster, state, possible_hosts(cluster, part, question, how_), question.wanted.instance,
             options.ignore_soft_errors),
       has_place_(lack_.with({}).of_all.lack == 0),
       opens_a_role_(cluster.instances.size()) {}
@@ -351,19 +387,23 @@ void RoomAim::moved(InstanceId instance, const Placement& before) {
 
 bool RoomAim::is_reached() {
   constexpr std::size_t kMostOffered = 100;
+  constexpr std::int64_t kMostTestWork = 5'000;
   AllocatorOptions how = how_;
   how.lists_instances = false;
   std::int64_t effort = std::ssize(cluster_.nodes) + std::ssize(cluster_.instances);
   // A refusal costs the allocator a test of the whole cluster for each pair of nodes that it is
   // offered.
-  if (cluster_.nodes.size() > kMostOffered) {
+  std::int64_t places = lack_.places();
+  if (cluster_.nodes.size() > kMostOffered || places * test_work_ > kMostTestWork) {
     if (!has_place_) return false;
     how.restrict_to_nodes.emplace();
     for (const NodeId node : lack_.some_that_fit())
       how.restrict_to_nodes->push_back(cluster_[node].name);
-    effort *= std::ssize(*how.restrict_to_nodes);
+    const std::int64_t offered = std::ssize(*how.restrict_to_nodes);
+    effort *= offered;
+    places = std::min(places, offered * offered);
   }
-  work_ -= effort;
+  work_ -= effort + places * test_work_;
   const AllocatorAnswer answer = answer_request(cluster_, state_, question_, how);
   const auto* nodes = std::get_if<std::vector<NodeId>>(&answer.result);
   if (!answer.success || nodes == nullptr || nodes->empty()) return false;
@@ -504,6 +544,13 @@ std::set<NodeId> RoomLack::some_that_fit() const {
     some.insert(fitting.begin(), fitting.end());
   }
   return some;
+}
+
+std::int64_t RoomLack::places() const {
+  std::int64_t places = 1;
+  for (std::size_t role = 0; role < roles_; ++role)
+    places *= std::ranges::count(ranks_[role], 0.0, &Ranked::first);
+  return places;
 }
 
 std::vector<NodeId> RoomLack::most_promising() const {

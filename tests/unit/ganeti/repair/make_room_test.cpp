@@ -44,7 +44,9 @@ MakeRoomResult room_for(const Snapshot& snapshot, const Instance& instance,
   question.wanted.required_nodes = has_secondary(instance.disk_template) ? 2 : 1;
   MakeRoomOptions options;
   options.how.capacity_checks = capacity_checks;
-  return make_room(snapshot.cluster, snapshot.state, parts.front(), {}, question, options);
+  WorkBudget unlimited;
+  return make_room(snapshot.cluster, snapshot.state, parts.front(), {}, question, options,
+                   unlimited);
 }
 
 }  // namespace
