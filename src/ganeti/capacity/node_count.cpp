@@ -94,8 +94,16 @@ class NodeCounter {
       found_ = {};
       try_adding(0);
     }
-    for (auto next = next_guess(); next; next = next_guess()) try_adding(*next);
-    repack();
+    narrow_down();
+
+    // A walk that fails costs more than a trial, so walks start only just below the number found.
+    if (found_.too_few && is_saved_by_repacking(found_.too_few->added, *too_few_)) {
+      is_repacking_ = true;
+      first_enough_ = found_.enough->added;
+      found_.too_few.reset();
+      std::erase_if(found_.placed, [&](const auto& trial) { return trial.second < wanted_; });
+      narrow_down();
+    }
     explain();
     return std::move(found_);
   }
@@ -103,6 +111,10 @@ class NodeCounter {
  private:
   [[nodiscard]] bool is_suppressed() const {
     return found_.too_few && found_.too_few->is_suppressed;
+  }
+
+  void narrow_down() {
+    for (auto next = next_guess(); next; next = next_guess()) try_adding(*next);
   }
 
   void try_adding(std::size_t added) {
@@ -116,9 +128,11 @@ class NodeCounter {
 
     found_.placed[added] = trial->run ? trial->run->filled.placed() : 0;
     if (found_.placed[added] >= wanted_) {
+      if (!found_.enough) first_enough_ = added;
       found_.enough = {added, 0, std::move(trial->run->filled)};
       return;
     }
+    if (is_repacking_ && is_saved_by_repacking(added, *trial)) return;
     found_.too_few = {added, trial->run && trial->run->is_suppressed, {}};
     too_few_ = std::move(trial);
   }
@@ -141,7 +155,7 @@ class NodeCounter {
     if (least == enough) return std::nullopt;
 
     // The guess was too high, but probably not by much, so the steps back double.
-    const std::size_t step = std::max<std::size_t>(1, found_.placed.rbegin()->first - enough);
+    const std::size_t step = std::max<std::size_t>(1, first_enough_ - enough);
     return std::max(std::midpoint(least, enough), enough - std::min(step, enough));
   }
 
@@ -175,20 +189,16 @@ class NodeCounter {
     return ratio(bound_.with(added + kMostIdleAdditions) - bound_.with(added), kMostIdleAdditions);
   }
 
-  /// Saves the last nodes if another arrangement of the new instances does without them.
-  void repack() {
-    if (!cluster_.has_storage || !has_secondary(options_.disk_template)) return;
-    std::int64_t work = kRepackWork;
-    while (found_.too_few && too_few_->run && !is_suppressed() &&
-           bound_.with(found_.too_few->added) >= wanted_ &&
-           fits_repacked(too_few_->cluster, too_few_->state, *too_few_->run, options_,
-                         *too_few_->planner->candidates(), work)) {
-      std::size_t added = found_.too_few->added;
-      const std::size_t placed = std::exchange(found_.placed[added], wanted_);
-      found_.enough = {added, wanted_ - placed, std::move(too_few_->run->filled)};
-      found_.too_few.reset();
-      while (!found_.too_few && added > 0) try_adding(--added);
-    }
+  /// Notes that the number is enough if another arrangement has room for all new instances.
+  bool is_saved_by_repacking(std::size_t added, NodeTrial& trial) {
+    if (!cluster_.has_storage || !has_secondary(options_.disk_template) || !trial.run ||
+        trial.run->is_suppressed || bound_.with(added) < wanted_ ||
+        !fits_repacked(trial.cluster, trial.state, *trial.run, options_,
+                       *trial.planner->candidates()))
+      return false;
+    const std::size_t placed = std::exchange(found_.placed[added], wanted_);
+    found_.enough = {added, wanted_ - placed, std::move(trial.run->filled)};
+    return true;
   }
 
   void explain() {
@@ -211,6 +221,8 @@ class NodeCounter {
   std::size_t wanted_;
   CapacityBound bound_;
   NodeCount found_;
+  std::size_t first_enough_ = 0;  ///< from which the steps back began
+  bool is_repacking_ = false;
   std::unique_ptr<NodeTrial> too_few_;  ///< that of `found_.too_few`
 };
 

@@ -19,13 +19,12 @@ namespace {
 class Repacker {
  public:
   Repacker(const CapacityRun& run, const CapacityOptions& options,
-           std::span<const CapacityCandidate> candidates, std::int64_t& work)
+           std::span<const CapacityCandidate> candidates)
       : cluster_(run.filled.cluster),
         wanted_(cluster_, options, run.last_size),
         nodes_(mapped(candidates, &CapacityCandidate::primary)),
         trial_(run.filled.state),
-        roles_(cluster_.nodes.size()),
-        work_(work) {
+        roles_(cluster_.nodes.size()) {
     const std::size_t end = cluster_.instances.size();
     for (std::size_t i = end - run.filled.placed(); i < end; ++i)
       placed_.push_back({InstanceId(i), &cluster_.instances[i], run.filled.state.placements[i]});
@@ -159,7 +158,7 @@ class Repacker {
   Random random_{1};
   std::vector<Roles> roles_;  ///< by node
   NodeState scratch_;
-  std::int64_t& work_;
+  std::int64_t work_ = 500'000;  ///< in tried nodes; it takes a fraction of a second
 };
 
 /// The global N+1 test of the filler. It is too slow for each step of the walk.
@@ -186,13 +185,12 @@ bool keeps_redundancy(const Cluster& cluster, const State& state, const Capacity
 }  // namespace
 
 bool fits_repacked(const Cluster& cluster, const State& state, const CapacityRun& run,
-                   const CapacityOptions& options, std::span<const CapacityCandidate> candidates,
-                   std::int64_t& work) {
+                   const CapacityOptions& options, std::span<const CapacityCandidate> candidates) {
   const auto count = static_cast<std::size_t>(options.max_length);
   assert(has_secondary(options.disk_template) && run.filled.placed() < count);
   // Another arrangement gains a few instances at best.
   if (count - run.filled.placed() > std::min(2 + count / 4, candidates.size())) return false;
-  Repacker repacker(run, options, candidates, work);
+  Repacker repacker(run, options, candidates);
   return repacker.reaches(count) && keeps_redundancy(cluster, state, options, repacker);
 }
 

@@ -9,13 +9,9 @@
 
 namespace ballast::ganeti {
 
-/// The work for all walks of a command, in tried nodes. It takes a fraction of a second.
-inline constexpr std::int64_t kRepackWork = 500'000;
-
 /// Whether some arrangement was found for all `options.max_length` mirrored instances, of which
-/// `run` has placed fewer. The run began with `cluster` and `state`. `work` is counted down.
+/// `run` has placed fewer. The run began with `cluster` and `state`.
 bool fits_repacked(const Cluster& cluster, const State& state, const CapacityRun& run,
-                   const CapacityOptions& options, std::span<const CapacityCandidate> candidates,
-                   std::int64_t& work);
+                   const CapacityOptions& options, std::span<const CapacityCandidate> candidates);
 
 }  // namespace ballast::ganeti
