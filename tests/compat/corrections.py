@@ -17,6 +17,9 @@ UPGRADED = {
 
 CORRECTED = {
     "current: hscan file://saved-answers *: lost: output of 16 lines*": "The remote API gives the configured memory of instances, not their current one.",
+    **{f"current: hbal -t two-tiers.data --minimize=cost --json: lost: {fact}":
+       "The plan keeps its copy, but not the four migrations that left the fullest node as it was."
+       for fact in ("code .steps[[]].action = migrate", "key .steps[[]].*.rack1-c.*", "key .steps[[]].*.rack2-a.*", "key .steps[[]].waits_for*")},
     "current: names in the source: lost: UNKNOWN_ROLE": "An unknown role is an error instead of a warning.",
     "current: * --no-such-option >/dev/null: lost: exit status 2": "A usage error exits with 1, so that 2 only means that there is something to do.",
     **{f"current: names in the source: lost: {code}": "No installed program printed this code. Only the example planner for StatefulSets did."

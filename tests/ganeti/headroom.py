@@ -70,12 +70,14 @@ def objective(plan, moment="after"):
     mean = sum(node["primaries"] for node in nodes) / len(nodes)
 
     points = len(nodes) * 100 * (sum(share**5 for share in shares) / len(nodes)) ** 0.2
-    points += sum(400 * max(0, share - 0.8) + 30 * (share >= 0.85) for share in shares)
+    points += 150 * len(nodes) ** 0.5 * sum(share**20 for share in shares) ** 0.15
+    crowded = [100 * max(0, share - 0.8) for share in shares]
+    points += sum(2.5 * percent + (percent**2 - max(0, percent - 12) ** 2) / 4 for percent in crowded)
     points += sum(1.5 * 50 * max(0, gauge["used"] - 0.9 * gauge["total"]) / (3600 * 40 * 2**20) for row in gauges[1:] for gauge in row)
     points += sum(700 * max(0, sum(row) / len(row) / 4 - share) for row in plain for share in row)
     points += sum(8 * (node["primaries"] / mean - 1) ** 2 for node in nodes)
     steps = plan["steps"] if moment == "after" else []
-    return points + sum(0.2 + (50 * step["ganeti"]["copy_seconds"] + 6 * step["ganeti"]["other_seconds"]) / 3600 for step in steps)
+    return points + sum(4.2 + (50 * step["ganeti"]["copy_seconds"] + 6 * step["ganeti"]["other_seconds"]) / 3600 for step in steps)
 
 
 def faults(plan):

@@ -57,7 +57,7 @@ std::string broken_rule(const Cluster& cluster, const State& start, const Part& 
                         StorageKeyId unit, Counts& counts) {
   const BalanceOptions options;
   const BalanceResult result =
-      level_within({cluster, start, part, options, budget_of(cluster, options)}, unit);
+      level_within({cluster, start, part, options, budget_of(cluster, options)}, unit, {});
   State state = start;
   for (const BalanceStep& step : result.steps) {
     std::string rule = broken_step(cluster, state, part, step);

@@ -23,7 +23,7 @@ HbalSettings::HbalSettings() {
 
 bool HbalSettings::has_other_aim() const {
   return tool.room || tool.only_storage ||
-         request.aims_at<aim::Recovery, aim::Repair, aim::Relief>();
+         request.aims_at<aim::Recovery, aim::Repair, aim::RoutineRepair, aim::Relief>();
 }
 
 // clang-format off

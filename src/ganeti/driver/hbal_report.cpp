@@ -18,9 +18,11 @@
 #include "ganeti/driver/option_tables.hpp"
 #include "ganeti/driver/tables.hpp"
 #include "ganeti/engine/findings.hpp"
+#include "ganeti/engine/obstacle.hpp"
 #include "ganeti/explain/drain.hpp"
 #include "ganeti/model/lookup.hpp"
 #include "ganeti/model/snapshot.hpp"
+#include "ganeti/optimizer/narrow_aims.hpp"
 #include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
@@ -81,22 +83,25 @@ std::vector<UnitSpread> unit_spreads(const Cluster& cluster, const State& state,
 }
 
 /// An empty plan does not mean that the storage units are even, or have free space.
-void note_unit_usage(const Snapshot& snapshot, const Part& part, bool has_sought_headroom,
-                     plan::Plan& plan) {
-  const Cluster& cluster = snapshot.cluster;
-  const std::vector<UnitSpread> spreads = unit_spreads(cluster, snapshot.state, part);
+void note_unit_usage(const MoveProblem& problem, bool has_sought_headroom, plan::Plan& plan) {
+  const Cluster& cluster = problem.cluster;
+  const std::vector<UnitSpread> spreads = unit_spreads(cluster, problem.start, problem.part);
   if (spreads.empty()) return;
   const auto usage = [&](double share, NodeId node) {
-    // Like the summary of a plan with steps, this rounds down.
-    return fmt::format("{} % on {}", fixed(std::floor(100 * share + 1e-9), 0), cluster[node].alias);
+    return fmt::format("{} on {}", whole_percent(share), cluster[node].alias);
   };
 
-  const UnitSpread& fullest = *std::ranges::max_element(spreads, {}, &UnitSpread::most);
-  plan.notes.push_back({"FULLEST_UNIT", fmt::format("the fullest storage unit is {}, with {}",
-                                                    to_string(cluster[fullest.unit]),
-                                                    usage(fullest.most, fullest.fullest))});
+  // The headline of a plan for headroom already says what is fullest.
+  const UnitSpread* fullest = nullptr;
+  if (!has_sought_headroom) {
+    fullest = &*std::ranges::max_element(spreads, {}, &UnitSpread::most);
+    plan.notes.push_back({"FULLEST_UNIT", fmt::format("the fullest storage unit is {}, with {}",
+                                                      to_string(cluster[fullest->unit]),
+                                                      usage(fullest->most, fullest->fullest))});
+  }
+
   for (const UnitSpread& one : spreads) {
-    const bool has_mirrors = std::ranges::any_of(part.instances, [&](InstanceId id) {
+    const bool has_mirrors = std::ranges::any_of(problem.part.instances, [&](InstanceId id) {
       return has_secondary(cluster[id].disk_template) &&
              contains(cluster[id].disks, one.unit, &Disk::unit);
     });
@@ -105,14 +110,16 @@ void note_unit_usage(const Snapshot& snapshot, const Part& part, bool has_sought
     // The note above has the upper end of the fullest unit's range.
     const std::string least = usage(one.least, one.emptiest);
     const std::string range =
-        &one == &fullest ? "has a usage of only " + least
-                         : fmt::format("ranges from {} to {}", least, usage(one.most, one.fullest));
-    plan.notes.push_back(
-        {"UNEVEN_UNIT",
-         fmt::format("{0} {1}; {2}--only-storage {0} evens it out at any cost", unit, range,
-                     has_sought_headroom
-                         ? ""
-                         : "--minimize=cost relieves it if that is worth the copies, and ")});
+        &one == fullest ? "has a usage of only " + least
+                        : fmt::format("ranges from {} to {}", least, usage(one.most, one.fullest));
+
+    std::string advice = "no allowed copy evens it out";
+    if (can_even_out(problem, one.unit, one.fullest)) {
+      advice = fmt::format("--only-storage {} evens it out, however much it must copy", unit);
+      if (!has_sought_headroom)
+        advice.insert(0, "--minimize=cost relieves it if that is worth the copies, and ");
+    }
+    plan.notes.push_back({"UNEVEN_UNIT", fmt::format("{} {}; {}", unit, range, advice)});
   }
 }
 
@@ -188,8 +195,20 @@ std::string headroom_headline(const Snapshot& snapshot, const Part& part, const 
   const std::string action = plan.steps.empty()
                                  ? "Nothing to do"
                                  : "Move " + counted(plan.totals.moved.value_or(0), "instance");
-  return fmt::format("{} in node group {}; {}.", action, snapshot.cluster[part.group].name,
-                     fullest_node_text(snapshot.cluster, snapshot.state, end, part));
+  std::string headline =
+      fmt::format("{} in node group {}; {}.", action, snapshot.cluster[part.group].name,
+                  fullest_node_text(snapshot.cluster, snapshot.state, end, part));
+
+  // The verdict names the repairs of the goals that it follows.
+  std::vector<std::string> repaired;
+  for (const GoalRow& goal : goal_table()) {
+    if (!goal.is_followed && !plan.steps.empty())
+      repaired.push_back(repaired_text(goal, snapshot, part, end));
+  }
+  std::erase(repaired, "");
+  if (!repaired.empty())
+    headline += fmt::format(" This fixes {}.", report::joined_with_and(repaired));
+  return headline;
 }
 
 }  // namespace
@@ -311,7 +330,7 @@ plan::Plan BalanceReport::plan() const {
     plan.headline += fmt::format(" No move was tried, because of --min-score {}.", min_score);
   if (request.aims_at<aim::Recovery>())
     plan.headline = recovery_headline(snapshot_, part_, result().state);
-  if (request.aims_at<aim::Repair>() && !plan.steps.empty())
+  if (request.aims_at<aim::Repair, aim::RoutineRepair>() && !plan.steps.empty())
     plan.headline = repair_headline(snapshot_, part_, result().state, plan);
   if (contains(found_.notes, "ROOM", &CodedText::code) && !plan.steps.empty()) {
     plan.headline = fmt::format("To make room for the instance, move {} in node group {}.",
@@ -343,7 +362,9 @@ plan::Plan BalanceReport::plan() const {
   plan.notes.insert(plan.notes.end(), found_.notes.begin(), found_.notes.end());
   // The other tasks do not aim at balance.
   if (plan.steps.empty() && !request.options.evacuation && !settings_.has_other_aim())
-    note_unit_usage(snapshot_, part_, seeks_headroom, plan);
+    note_unit_usage({snapshot_.cluster, snapshot_.state, part_, request.options,
+                     budget_of(snapshot_.cluster, {})},
+                    seeks_headroom, plan);
   append_all(plan.warnings, found_.warnings);
   add_breaches(snapshot_.cluster, snapshot_.state, result().state, part_, plan);
   if (!found_.blocked.empty()) {

@@ -115,7 +115,7 @@ OrExit<BalanceReport> find_plan(const Snapshot& snapshot, const Part& part, cons
          slow_search_causes(cluster, snapshot.state, part, request.options))
       output.hint(cause);
   }
-  if (!settings.tool.room && !request.aims_at<aim::Recovery, aim::Repair>()) {
+  if (!settings.tool.room && !request.aims_at<aim::Recovery, aim::Repair, aim::RoutineRepair>()) {
     const auto names = moved_before(settings, output);
     if (!names) return std::unexpected(names.error());
     request.held = held_instances(snapshot, part, *names);

@@ -132,6 +132,11 @@ struct AimWording {
     return lines;
   }
 
+  AimLines operator()(const aim::RoutineRepair& /*aim*/) const {
+    return {.heading =
+                "Looking for the repairs, which come before the balancing of any group...\n"};
+  }
+
   AimLines operator()(const aim::Recovery& /*aim*/) const {
     return {.heading = "Looking for the moves that start instances and restore mirrors...\n"};
   }

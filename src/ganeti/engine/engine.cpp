@@ -14,6 +14,7 @@
 #include "ganeti/model/placement_rules.hpp"
 #include "ganeti/optimizer/harm_order.hpp"
 #include "ganeti/optimizer/improve.hpp"
+#include "ganeti/optimizer/narrow_aims.hpp"
 #include "ganeti/optimizer/rebalance.hpp"
 #include "ganeti/planning/drain.hpp"
 #include "ganeti/planning/goals.hpp"
@@ -79,6 +80,7 @@ struct AimResult {
   MovePlan plan;
   /// The plan of aim::Greedy, if the search made it.
   std::optional<BalanceResult> greedy{};
+  std::optional<BalanceResult> unlimited{};  ///< as in HeadroomPlans
 };
 
 /// The first stage: the steps for each aim.
@@ -137,11 +139,16 @@ class AimSearch {
   }
 
   Result<AimResult> operator()(const aim::Headroom& /*aim*/) const {
-    return found(rebalance_for_headroom(problem_, held(problem_).cluster, control_));
+    auto [plan, unlimited] = rebalance_for_headroom(problem_, held(problem_).cluster, control_);
+    return AimResult{.plan = {.result = std::move(plan)}, .unlimited = std::move(unlimited)};
   }
 
   Result<AimResult> operator()(const aim::Repair& /*aim*/) const {
-    return found(quick_repair(problem_, control_));
+    return found(quick_repair(problem_, RepairScope::Everything, control_));
+  }
+
+  Result<AimResult> operator()(const aim::RoutineRepair& /*aim*/) const {
+    return found(routine_repair(problem_, control_));
   }
 
   Result<AimResult> operator()(const aim::Recovery& /*aim*/) const {
@@ -151,23 +158,11 @@ class AimSearch {
   }
 
   Result<AimResult> operator()(const aim::Relief& aim) const {
-    const MoveProblem problem = held(problem_);
-    const auto goal = threshold_goal(problem.cluster, aim.levels);
-
-    // The last steps can make room for more, which would otherwise wait for the next run.
-    BalanceResult plan = problem.empty_plan();
-    for (bool has_gained = true; has_gained;) {
-      BalanceResult more = mend_within(problem.after(plan), *goal);
-      has_gained = !more.steps.empty();
-      plan = followed_by(plan, std::move(more));
-    }
-    return found(std::move(plan));
+    return found(relieve_nodes(held(problem_), aim.levels));
   }
 
   Result<AimResult> operator()(const aim::EvenUnit& aim) const {
-    // The deviation of a unit is not counted in points of the score, as prices are.
-    const Cluster hard = without_prices(held(problem_).cluster);
-    return found(level_within(problem_.with_cluster(hard), aim.unit));
+    return found(even_out_unit(held(problem_), aim.unit));
   }
 
   Result<AimResult> operator()(const aim::RoomForNew& aim) const {
@@ -280,7 +275,7 @@ void add_findings(const Snapshot& snapshot, const MoveProblem& problem, const Mo
         differs ? default_plan(snapshot, problem, request, control) : *found.greedy;
     note_effort(search.held(problem), greedy, least->effort, plan);
   } else if (request.aims_at<aim::Headroom>()) {
-    note_headroom(search.held(problem), control, plan);
+    note_headroom(search.held(problem), control, found.unlimited, plan);
   } else if (request.aims_at<aim::Repair>()) {
     note_repair(problem, plan);
   } else if (const auto* relief = std::get_if<aim::Relief>(&request.aim)) {

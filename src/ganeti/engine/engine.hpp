@@ -37,6 +37,8 @@ struct LeastEffort {
 /// As much free capacity on every node as cheap moves can give it.
 struct Headroom {};
 struct Repair {};
+/// What aim::Headroom and aim::LeastEffort would recover and repair, without their balancing.
+struct RoutineRepair {};
 struct Recovery {};
 /// No node is above these levels.
 struct Relief {
@@ -59,9 +61,9 @@ struct RoomForGrowth {
 
 }  // namespace aim
 
-using MoveAim =
-    std::variant<aim::Greedy, aim::LowerScore, aim::LeastEffort, aim::Headroom, aim::Repair,
-                 aim::Recovery, aim::Relief, aim::EvenUnit, aim::RoomForNew, aim::RoomForGrowth>;
+using MoveAim = std::variant<aim::Greedy, aim::LowerScore, aim::LeastEffort, aim::Headroom,
+                             aim::Repair, aim::RoutineRepair, aim::Recovery, aim::Relief,
+                             aim::EvenUnit, aim::RoomForNew, aim::RoomForGrowth>;
 
 /// How a caller follows a run, and ends it. Each may be empty.
 struct MoveObserver {

@@ -13,7 +13,9 @@
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
 #include "ganeti/balance/candidates.hpp"
+#include "ganeti/engine/obstacle.hpp"
 #include "ganeti/explain/explain.hpp"
+#include "ganeti/optimizer/objections.hpp"
 #include "ganeti/optimizer/occupancy.hpp"
 #include "ganeti/optimizer/rebalance.hpp"
 #include "ganeti/planning/repair.hpp"
@@ -52,8 +54,6 @@ constexpr std::array<std::string_view, kCriteria> kCriterionWords{
 
 /// A smaller fall of a share is not worth a word.
 constexpr double kVisibleFall = 0.01;
-/// A node is about as full as the average if it is at most so much fuller.
-constexpr double kEvenMargin = 0.05;
 
 /// Such as "interrupts fewer instances". Empty unless the plan is better in some criterion.
 std::string higher_rules_text(const MoveProblem& problem, const BalanceResult& plan,
@@ -104,9 +104,6 @@ std::string resource_name(const Cluster& cluster, const PeakUsage& peak) {
   return peak.unit.is_none() ? "disk" : to_string(cluster[peak.unit]);
 }
 
-/// Like the summary of a plan, this rounds down.
-std::string whole_percent(double share) { return fixed(std::floor(100 * share + 1e-9), 0) + " %"; }
-
 std::string peak_text(const Cluster& cluster, const PeakUsage& peak) {
   const bool is_memory = peak.resource == PeakUsage::Resource::Memory;
   return fmt::format("{} ({} of {}{}{})", whole_percent(peak.share), resource_name(cluster, peak),
@@ -128,38 +125,21 @@ bool relieves_unit(const std::vector<PeakUsage>& before, const std::vector<PeakU
   return false;
 }
 
-std::string why_nothing_helps(const MoveProblem& problem, const PeakUsage& peak) {
-  const NodeState& node = problem.start[peak.node];
-  const auto may_move = [&](InstanceId id) {
-    const MoveKinds kinds = move_kinds(problem.cluster, problem.start, problem.options, id);
-    return is_considered(problem.cluster, problem.start, problem.options, id) &&
-           !problem.cluster[id].is_kept && (kinds.failover || kinds.count > 0);
-  };
-  const bool counts_secondaries = peak.resource != PeakUsage::Resource::Vcpus;
-  if (peak.share <= peak.mean_share + kEvenMargin)
-    return fmt::format("the nodes are evenly filled, with {} on average",
-                       whole_percent(peak.mean_share));
-  if (std::ranges::none_of(node.primaries, may_move) &&
-      (!counts_secondaries || std::ranges::none_of(node.secondaries, may_move)))
-    return fmt::format("no instance of {} may move", problem.cluster[peak.node].alias);
-  if (peak.resource == PeakUsage::Resource::Storage && !problem.options.disk_moves)
-    return "only a copy of disks would free that space";
-  return fmt::format("the allowed moves would gain too little for their time; the average is {}",
-                     whole_percent(peak.mean_share));
-}
-
 /// Returns whether only the limits keep the plan from fixing more.
 bool note_postponed_repair(const MoveProblem& problem, const SearchControl& control,
-                           MovePlan& plan) {
+                           const std::optional<BalanceResult>& unlimited, MovePlan& plan) {
   const Faults left = faults_at_end(problem, plan.result.state);
   if (!problem.budget.limits_sum() || problem.options.evacuation || left == Faults{}) return false;
-  const MoveProblem unlimited = problem.after(plan.result).within(problem.budget.unlimited());
-  const BalanceResult repair = quick_repair(unlimited, control);
+  if (unlimited && !(faults_at_end(problem, unlimited->state) < left)) return false;
+  const BalanceResult repair =
+      quick_repair(problem.after(plan.result).within(problem.budget.unlimited()),
+                   RepairScope::Unpriced, control);
   if (!(faults_at_end(problem, repair.state) < left)) return false;
 
   plan.notes.push_back(
       {"BEYOND_LIMITS",
-       fmt::format("More problems could be fixed without --max-time and the other limits: {}.",
+       fmt::format("Further moves could fix more problems, but they exceed --max-time or another "
+                   "limit of the plan: {}.",
                    effort_text(problem.cluster, repair, problem.budget.window()))});
   return true;
 }
@@ -204,17 +184,18 @@ Fullest fullest_of(const Cluster& cluster, const State& state, const Part& part,
 
 struct LimitedResource {
   std::string_view name;
+  std::string_view measure;  ///< Unlike the fullest memory of a summary, it has no N+1 reserve.
   std::optional<double> Thresholds::* limit;
   std::optional<double> NodeShares::* share;
 };
 
 constexpr auto kLimitedResources = std::to_array<LimitedResource>({
-    {"memory", &Thresholds::memory, &NodeShares::memory},
-    {"disk", &Thresholds::disk, &NodeShares::disk},
-    {"cpu", &Thresholds::cpu, &NodeShares::cpu},
+    {"memory", "allocated memory", &Thresholds::memory, &NodeShares::memory},
+    {"disk", "disk", &Thresholds::disk, &NodeShares::disk},
+    {"cpu", "cpu", &Thresholds::cpu, &NodeShares::cpu},
 });
 
-/// "memory 70.3 % on n2"
+/// "allocated memory 70.3 % on n2"
 std::string fullest_text(const Cluster& cluster, const State& state, const Part& part,
                          const Thresholds& thresholds) {
   std::vector<std::string> parts;
@@ -223,7 +204,7 @@ std::string fullest_text(const Cluster& cluster, const State& state, const Part&
     const Fullest found = fullest_of(cluster, state, part,
                                      [&](const NodeShares& use) { return use.*resource.share; });
     if (!found.node.is_none())
-      parts.push_back(fmt::format("{} {} % on {}", resource.name, short_percent(found.share),
+      parts.push_back(fmt::format("{} {} % on {}", resource.measure, short_percent(found.share),
                                   cluster[found.node].alias));
   }
   return join(parts, ", ");
@@ -288,11 +269,12 @@ void note_effort(const MoveProblem& problem, const BalanceResult& greedy, Minimi
                                 reservations(problem, target, result, greedy, what))});
 }
 
-void note_headroom(const MoveProblem& problem, const SearchControl& control, MovePlan& plan) {
+void note_headroom(const MoveProblem& problem, const SearchControl& control,
+                   const std::optional<BalanceResult>& unlimited, MovePlan& plan) {
   const BalanceResult& result = plan.result;
   const std::vector<PeakUsage> before = Occupancy(problem, problem.start).peaks();
   if (before.empty() || (problem.options.evacuation && result.steps.empty())) return;
-  const bool postpones_repair = note_postponed_repair(problem, control, plan);
+  const bool postpones_repair = note_postponed_repair(problem, control, unlimited, plan);
   if (!result.steps.empty()) {
     if (relieves_unit(before, Occupancy(problem, result.state).peaks()))
       plan.notes.push_back(
@@ -306,20 +288,20 @@ void note_headroom(const MoveProblem& problem, const SearchControl& control, Mov
 
   plan.is_settled = true;
   if (postpones_repair) return;
-  BalanceResult unlimited;
-  if (problem.budget.limits_sum())
-    unlimited = worthwhile_relief(problem.within(problem.budget.unlimited()), control);
-  if (unlimited.steps.empty()) {
+  BalanceResult relief = unlimited.value_or(BalanceResult());
+  if (!unlimited && problem.budget.limits_sum())
+    relief = worthwhile_relief(problem.within(problem.budget.unlimited()), control);
+  if (relief.steps.empty()) {
     plan.notes.push_back({"SMALL_GAIN", fmt::format("No move is worth making, because {}.",
-                                                    why_nothing_helps(problem, highest(before)))});
+                                                    obstacle_text(problem, highest(before)))});
     return;
   }
 
   plan.notes.push_back(
       {"BEYOND_LIMITS",
        fmt::format("The moves that would help exceed --max-time or another limit of the plan: {}.",
-                   effort_text(problem.cluster, unlimited, problem.budget.window()))});
-  if (relieves_unit(before, Occupancy(problem, unlimited.state).peaks())) {
+                   effort_text(problem.cluster, relief, problem.budget.window()))});
+  if (relieves_unit(before, Occupancy(problem, relief.state).peaks())) {
     plan.warnings.push_back({"EVENING_POSTPONED",
                              plan::Severity::Warning,
                              "a storage unit is filling up, but the copies that would relieve it "
@@ -361,9 +343,19 @@ void note_relief(const MoveProblem& problem, const Thresholds& levels, MovePlan&
       {"ABOVE_THRESHOLD",
        fmt::format("Limit of {}: {} before, {} after; the maximum is then {}.", levels_text(levels),
                    counted(before, "violation"), after, maximum)});
-  if (after > 0)
-    add_left(cluster, left_over(cluster, end, problem.part, options_of_blocks(problem), *goal),
-             plan);
+  if (after == 0) return;
+
+  const MoveProblem rest = problem.after(plan.result);
+  Objections objections(rest);
+  const auto drawback = [&](InstanceId id, Move move) -> std::string_view {
+    if (const auto objection = objections.at_start(id, move)) return text_of(*objection);
+    return objections.crowds(end, id, move)
+               ? "make another node so full that a rebalance would revert the move"
+               : "";
+  };
+  add_left(cluster,
+           left_over(cluster, end, problem.part, options_of_blocks(problem), *goal, drawback),
+           plan);
 }
 
 void note_held(const Cluster& cluster, const std::vector<InstanceId>& held, MovePlan& plan) {
@@ -423,7 +415,8 @@ std::string fullest_node_text(const Cluster& cluster, const State& start, const 
   for (std::size_t i = 1; i < before.size(); ++i) {
     if (rank(i) > rank(best)) best = i;
   }
-  if (fall(best) < kVisibleFall) return text;
+  // A resource that is far from full is not what the plan is for.
+  if (fall(best) < kVisibleFall || before[best].share < highest(before).share / 2) return text;
   return fmt::format("{}, and the peak of {} falls from {} to {}", text,
                      resource_name(cluster, before[best]), whole_percent(before[best].share),
                      whole_percent(after[best].share));

@@ -2,6 +2,7 @@
 // The notes, warnings and blocks of a plan. Each function reads the final steps, and adds to them.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "ganeti/engine/engine.hpp"
@@ -17,8 +18,10 @@ CodedText not_searched_note(std::size_t most_instances);
 /// The comparison with the greedy plan, and why the plan falls behind it, if it does.
 void note_effort(const MoveProblem& problem, const BalanceResult& greedy, Minimized what,
                  MovePlan& plan);
-/// Why nothing helps, if the plan is empty. That may take a search without the limits.
-void note_headroom(const MoveProblem& problem, const SearchControl& control, MovePlan& plan);
+/// Why nothing helps, if the plan is empty. That takes a search without the limits, unless
+/// `unlimited` already has its result.
+void note_headroom(const MoveProblem& problem, const SearchControl& control,
+                   const std::optional<BalanceResult>& unlimited, MovePlan& plan);
 void note_repair(const MoveProblem& problem, MovePlan& plan);
 void note_relief(const MoveProblem& problem, const Thresholds& levels, MovePlan& plan);
 

@@ -14,6 +14,7 @@
 #include "core/random.hpp"
 #include "ganeti/balance/candidates.hpp"
 #include "ganeti/model/placement_rules.hpp"
+#include "ganeti/optimizer/effort.hpp"
 #include "ganeti/optimizer/harm_order.hpp"
 #include "ganeti/optimizer/improve.hpp"
 #include "ganeti/optimizer/occupancy.hpp"
@@ -21,22 +22,23 @@
 namespace ballast::ganeti {
 namespace {
 
-// The other prices, in the points of Occupancy.
-constexpr double kPointsOfHour = 6;
-constexpr double kPointsOfStep = 0.2;
+/// A restart is the last resort of a repair.
 constexpr double kPointsOfInterruption = 1000;
 /// The printed score is wanted at any price that the budget allows, so the time only breaks ties.
 constexpr double kPriceShareForScore = 0.02;
 
-/// A smaller difference comes from the order of a sum, which the source of the snapshot decides.
-constexpr double kRoundingOfPoints = 1e-4;
-
 constexpr double kHottest = 10;
 constexpr double kFinalTemperature = 0.1;
+/// The steps of a rebalance cost more, so its search needs more heat to get past them.
+constexpr double kHeatOfBalancing = 2;
 /// The points of a violation rise from the first value to the last. The third ranks the states.
 constexpr double kFirstFaultPoints = 3;
 constexpr double kLastFaultPoints = 1e4;
 constexpr double kRankedFaultPoints = 1e7;
+/// From this progress on, the amount of a violation weighs no more than its price.
+constexpr double kProgressOfPricing = 0.9;
+/// A fuller peak without a repair counts as a violation, below all goals.
+constexpr double kFullerFault = 0.01;
 /// The toll on the whole budget starts at this share of the aim, and falls to a fraction of that.
 constexpr double kFirstToll = 0.1;
 constexpr double kLastTollFraction = 0.03;
@@ -48,13 +50,18 @@ constexpr std::int64_t kMostAnnealed = 24'000'000;  // by all starts together
 constexpr std::size_t kMostForRestarts = 300;       // instances
 constexpr std::int64_t kTrialsOfRound = 256;
 constexpr int kRetries = 3;
+/// If no start finds a plan that fits, so many more follow, each with this share of the last one's
+/// time.
+constexpr std::int64_t kShorterStarts = 3;
+constexpr double kShorterShare = 0.7;
 constexpr double kProgressOfRetry = 0.8;
 
-double points_of(const Charge& charge) {
-  return kPointsOfStep +
-         (kPointsOfHour * charge.other_seconds + kPointsOfCopyHour * charge.serial_copy_seconds) /
-             3600;
-}
+/// What the parts of the energy weigh, in points.
+struct EnergyWeights {
+  double fault = kRankedFaultPoints;
+  double excess = kPointsOfExcess;
+  double toll = 0;
+};
 
 /// None: the instance stays.
 using Choice = std::optional<Move>;
@@ -80,6 +87,8 @@ class Annealer {
   Annealer(const MoveProblem& problem, Pursuit pursuit, Ledger ledger, std::uint64_t seed);
 
   [[nodiscard]] double mean_relations() const { return occupancy_.mean_relations(); }
+  /// The number of instances that the search starts its trials with.
+  [[nodiscard]] std::size_t breadth() const { return starters_.size(); }
 
   /// Runs the schedule from `first_progress` to its end, and stays in the best state that it met.
   /// `report` gets the progress, and ends the run by returning false.
@@ -100,9 +109,12 @@ class Annealer {
   };
 
   void add_mobile(InstanceId id);
+  void choose_starters();
   [[nodiscard]] bool may_choose(const Mobile& mobile, Move move) const;
   [[nodiscard]] double aim() const;
-  [[nodiscard]] double energy(double fault_points, double toll_points) const;
+  [[nodiscard]] bool is_needlessly_fuller() const;
+  /// The default weights rank the states.
+  [[nodiscard]] double energy(const EnergyWeights& weights = {}) const;
 
   void find_trouble();
   [[nodiscard]] std::size_t any_resident(NodeId node);
@@ -119,7 +131,7 @@ class Annealer {
   bool make_changes(bool is_forced);
   void keep_changes();
   void undo_changes();
-  void trial(double temperature, double fault_points, double toll_points, double& current);
+  void trial(double temperature, const EnergyWeights& weights, double& current);
   void return_to_best();
   void drop_needless();
 
@@ -130,11 +142,14 @@ class Annealer {
   bool is_limited_;
   Random random_;
   Occupancy occupancy_;
+  double first_violations_ = occupancy_.violations();
+  double first_preferences_ = occupancy_.preference_points();
   std::vector<NodeId> targets_;
   std::vector<Mobile> mobiles_;
   std::vector<std::size_t> mobile_of_;               ///< by InstanceId
   std::vector<std::vector<std::size_t>> residents_;  ///< by NodeId, at the start
   std::vector<std::size_t> moved_;                   ///< may also list some that have returned
+  std::vector<std::size_t> starters_;
   std::vector<std::size_t> misplaced_;
   std::vector<NodeId> troubled_;  ///< the nodes under most pressure
 
@@ -176,6 +191,23 @@ Annealer::Annealer(const MoveProblem& problem, Pursuit pursuit, Ledger ledger, s
   for (const InstanceId id : problem.part.instances) add_mobile(id);
   std::erase_if(targets_, [&](NodeId node) { return cluster_[node].takes_nothing; });
   best_.resize(mobiles_.size());
+  choose_starters();
+}
+
+// In a large group, a repair concerns few instances. Others move only to make room for these, as
+// later links of a chain.
+void Annealer::choose_starters() {
+  const bool is_narrow =
+      pursuit_ == Pursuit::Nothing && problem_.part.instances.size() > kMostForRestarts;
+  const auto is_violating = [&](NodeId node) {
+    return !node.is_none() && occupancy_.is_violating(node);
+  };
+  for (std::size_t index = 0; index < mobiles_.size(); ++index) {
+    const Mobile& mobile = mobiles_[index];
+    if (!is_narrow || is_violating(mobile.home.primary) || is_violating(mobile.home.secondary) ||
+        occupancy_.is_misplaced(mobile.id))
+      starters_.push_back(index);
+  }
 }
 
 void Annealer::add_mobile(InstanceId id) {
@@ -240,9 +272,16 @@ double Annealer::aim() const {
   return kPointsOfScore * as_double(std::ssize(targets_)) * score + occupancy_.penalty_points();
 }
 
-double Annealer::energy(double fault_points, double toll_points) const {
-  return aim() + price_ + price_change_ + toll_points * (toll_ + toll_change_) +
-         fault_points * occupancy_.violations();
+bool Annealer::is_needlessly_fuller() const {
+  return pursuit_ == Pursuit::Congestion && occupancy_.is_above_first_peak() &&
+         occupancy_.violations() > first_violations_ - kFullerFault &&
+         occupancy_.preference_points() > first_preferences_ - kRoundingOfPoints;
+}
+
+double Annealer::energy(const EnergyWeights& weights) const {
+  const double faults = occupancy_.violations() + (is_needlessly_fuller() ? kFullerFault : 0);
+  return aim() + price_ + price_change_ + weights.toll * (toll_ + toll_change_) +
+         weights.fault * faults + weights.excess * occupancy_.excess();
 }
 
 // Proposals.
@@ -276,7 +315,7 @@ std::size_t Annealer::any_mobile() {
   if (dice < 20 && !moved_.empty()) return moved_[random_.index(moved_.size())];
   if (dice < 30 && !misplaced_.empty()) return misplaced_[random_.index(misplaced_.size())];
   if (dice >= 85) return any_resident(troubled_[random_.index(troubled_.size())]);
-  return random_.index(mobiles_.size());
+  return starters_[random_.index(starters_.size())];
 }
 
 NodeId Annealer::any_target() {
@@ -310,6 +349,7 @@ Annealer::Change Annealer::change_of(std::size_t index, const Choice& choice) co
   const Mobile& mobile = mobiles_[index];
   const Charge& charge = mobile.charges[row_index(choice->kind)];
   double price = points_of(charge) * (score_ ? kPriceShareForScore : 1);
+  if (pursuit_ == Pursuit::Congestion) price += kPointsOfBalancingStep;
   if (cannot_migrate(cluster_[mobile.id]) && choice->kind != MoveKind::ReplaceSecondary)
     price += kPointsOfInterruption;
   return {index, choice, price, problem_.budget.left().share_of(charge, mobile.home, *choice)};
@@ -422,7 +462,7 @@ void Annealer::keep_changes() {
     std::iota(unsaved_.begin(), unsaved_.end(), std::size_t{0});
   }
 
-  const double now = energy(kRankedFaultPoints, 0);
+  const double now = energy();
   if (now >= least_ - kRoundingOfPoints || !occupancy_.keeps_limits()) return;
   least_ = now;
   for (const std::size_t index : unsaved_) best_[index] = mobiles_[index].choice;
@@ -439,10 +479,10 @@ void Annealer::undo_changes() {
   }
 }
 
-void Annealer::trial(double temperature, double fault_points, double toll_points, double& current) {
+void Annealer::trial(double temperature, const EnergyWeights& weights, double& current) {
   if (!propose()) return;
   if (make_changes(false)) {
-    const double next = energy(fault_points, toll_points);
+    const double next = energy(weights);
     const double rise = (next - current) / temperature;
     if (next - current < kRoundingOfPoints || (rise < 20 && random_.unit() < std::exp(-rise))) {
       current = next;
@@ -466,8 +506,8 @@ void Annealer::drop_needless() {
   for (std::size_t index = 0; index < mobiles_.size(); ++index) {
     changes_.clear();
     if (!put(index, std::nullopt)) continue;
-    const double before = energy(kRankedFaultPoints, 0);
-    if (make_changes(false) && energy(kRankedFaultPoints, 0) < before - kRoundingOfPoints) {
+    const double before = energy();
+    if (make_changes(false) && energy() < before - kRoundingOfPoints) {
       keep_changes();
     } else {
       undo_changes();
@@ -477,10 +517,10 @@ void Annealer::drop_needless() {
 
 void Annealer::run(std::int64_t trials, double first_progress,
                    const std::function<bool(double)>& report) {
-  if (mobiles_.empty() || targets_.empty()) return;
-  least_ = occupancy_.keeps_limits() ? energy(kRankedFaultPoints, 0)
-                                     : std::numeric_limits<double>::max();
+  if (starters_.empty() || targets_.empty()) return;
+  least_ = occupancy_.keeps_limits() ? energy() : std::numeric_limits<double>::max();
   best_ = mapped(mobiles_, &Mobile::choice);
+  const double hottest = kHottest * (pursuit_ == Pursuit::Congestion ? kHeatOfBalancing : 1);
   const double first_toll = is_limited_ ? kFirstToll * std::abs(aim()) : 0;
   const std::int64_t between_looks =
       std::max<std::int64_t>(4 * kTrialsOfRound, 2 * std::ssize(mobiles_));
@@ -494,13 +534,15 @@ void Annealer::run(std::int64_t trials, double first_progress,
     }
 
     const double progress = std::lerp(first_progress, 1.0, share);
-    const double temperature = kHottest * std::pow(kFinalTemperature / kHottest, progress);
+    const double temperature = hottest * std::pow(kFinalTemperature / kHottest, progress);
     const double fault_points =
         kFirstFaultPoints * std::pow(kLastFaultPoints / kFirstFaultPoints, progress);
-    const double toll_points = first_toll * std::pow(kLastTollFraction, progress);
-    double current = energy(fault_points, toll_points);
-    for (std::int64_t k = 0; k < kTrialsOfRound; ++k)
-      trial(temperature, fault_points, toll_points, current);
+    const EnergyWeights weights{
+        .fault = fault_points,
+        .excess = progress < kProgressOfPricing ? kExcessFactor * fault_points : kPointsOfExcess,
+        .toll = first_toll * std::pow(kLastTollFraction, progress)};
+    double current = energy(weights);
+    for (std::int64_t k = 0; k < kTrialsOfRound; ++k) trial(temperature, weights, current);
   }
   return_to_best();
   drop_needless();
@@ -547,34 +589,49 @@ class AnnealingStarts {
       : problem_(problem), pursuit_(pursuit), control_(control), propose_(propose) {}
 
   void run() {
-    const std::size_t instances = problem_.part.instances.size();
-    const bool is_small = instances <= kMostForRestarts;
-    std::int64_t starts = is_small ? kStarts : 1;
-    if (problem_.budget.limits_effort() && problem_.budget.window().seconds) starts += kStarts - 1;
-
-    // A large group gains more from one long run than from several short ones.
-    std::int64_t trials = kTrialsOfInstance * static_cast<std::int64_t>(instances);
-    if (!is_small) trials = std::min(trials * kStarts, kMostAnnealed) / starts;
-    trials = control_.options.trials > 0 ? control_.options.trials : std::max(trials, kLeastTrials);
+    std::int64_t starts = is_small() ? kStarts : 1;
+    const bool has_window = problem_.budget.limits_effort() && problem_.budget.window().seconds;
+    if (has_window) starts += kStarts - 1;
 
     SearchProgress& progress = control_.progress;
     const double end = std::lerp(progress.done, 1.0, 0.7);
     for (std::int64_t start = 0; start < starts && !control_.is_over(); ++start) {
       const double share = 1 / as_double(starts - start);
       const double now = control_.clock();
-      run_start(control_.options.seed * 1000 + static_cast<std::uint64_t>(start), trials,
+      run_start(control_.options.seed * 1000 + static_cast<std::uint64_t>(start), starts,
                 std::lerp(progress.done, end, share), now + (control_.until - now) * share);
+    }
+
+    // What is left of a plan that had to be cut is often worse than the plan for a shorter window.
+    for (std::int64_t start = starts; has_window && start < starts + kShorterStarts; ++start) {
+      if (has_whole_plan_ || control_.is_over()) break;
+      time_share_ *= kShorterShare;
+      run_start(control_.options.seed * 1000 + static_cast<std::uint64_t>(start), starts,
+                progress.done, control_.until);
     }
   }
 
  private:
-  void run_start(std::uint64_t seed, std::int64_t trials, double done_after, double until) {
+  [[nodiscard]] bool is_small() const { return problem_.part.instances.size() <= kMostForRestarts; }
+
+  [[nodiscard]] std::int64_t trials_of(const Annealer& annealer, std::int64_t starts) const {
+    std::size_t instances = problem_.part.instances.size();
+    if (pursuit_ == Pursuit::Nothing && !is_small()) instances = annealer.breadth();
+
+    // A large group gains more from one long run than from several short ones.
+    std::int64_t trials = kTrialsOfInstance * static_cast<std::int64_t>(instances);
+    if (!is_small()) trials = std::min(trials * kStarts, kMostAnnealed) / starts;
+    trials = control_.options.trials > 0 ? control_.options.trials : std::max(trials, kLeastTrials);
+    // A trial takes longer if an instance is tied to hundreds of others.
+    return std::llround(as_double(trials) / (1 + annealer.mean_relations() / 100));
+  }
+
+  void run_start(std::uint64_t seed, std::int64_t starts, double done_after, double until) {
     Ledger ledger = problem_.budget.left();
     ledger.transfer_seconds *= time_share_;
     for (double& seconds : ledger.seconds) seconds *= time_share_;
     Annealer annealer(problem_, pursuit_, std::move(ledger), seed);
-    // A trial takes longer if an instance is tied to hundreds of others.
-    trials = std::llround(as_double(trials) / (1 + annealer.mean_relations() / 100));
+    const std::int64_t trials = trials_of(annealer, starts);
 
     SearchProgress& progress = control_.progress;
     const double done_before = progress.done;
@@ -586,14 +643,16 @@ class AnnealingStarts {
 
     for (int retry = 0;; ++retry) {
       const HarmlessOrder order = harmless_order(order_task(problem_), annealer.blocks());
-      offer(order.steps, retry == 0);
+      const bool fits = offer(order.steps, retry == 0);
+      has_whole_plan_ |= fits && retry == 0 && order.stuck.empty();
       if (order.stuck.empty() || retry == kRetries || control_.clock() >= until) return;
       annealer.ban(order.stuck);
       annealer.run(trials / 10, kProgressOfRetry, [&](double) { return control_.clock() < until; });
     }
   }
 
-  void offer(const Steps& steps, bool adapts) {
+  /// Returns whether all steps fit the budget.
+  bool offer(const Steps& steps, bool adapts) {
     OrderTask task = order_task(problem_);
     task.may_make = harmless_moves(task);
     const Window& window = problem_.budget.window();
@@ -612,22 +671,18 @@ class AnnealingStarts {
           steps_within(task, plan.steps, Harm::None), plan);
     }
     propose_(plan);
+    return fits;
   }
 
   const MoveProblem& problem_;
   Pursuit pursuit_;
   const SearchControl& control_;
   const Propose& propose_;
-  double time_share_ = 1;  ///< of the ledger's time that the next start may use
+  double time_share_ = 1;        ///< of the ledger's time that the next start may use
+  bool has_whole_plan_ = false;  ///< A start has found moves that all have an order, and fit.
 };
 
 }  // namespace
-
-double effort_points(const Budget& budget, const Steps& steps) {
-  return sum_of(steps, [&](const BalanceStep& step) {
-    return points_of(budget.charge_of(step.instance, step.move.kind, step.before));
-  });
-}
 
 void anneal(const MoveProblem& problem, Pursuit pursuit, const SearchControl& control,
             const Propose& propose) {

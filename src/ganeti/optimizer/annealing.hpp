@@ -3,15 +3,16 @@
 //
 // Each instance stays or makes one move. The energy is the aim, plus a price on the time of the
 // moves, plus a weight on the unmet goals that grows until it outweighs both. The cheapest repairs
-// are thus found first. In the same way, a toll on the budget starts high and falls, so that the
-// moves that gain most for their share get it first. No state overdraws the Ledger, exceeds a limit
-// or deepens an N+1 shortfall.
+// are thus found first. The amount of a violation that remains only guides the search, and in the
+// end counts with its price. In the same way, a toll on the budget starts high and falls, so that
+// the moves that gain most for their share get it first. No state overdraws the Ledger, exceeds a
+// limit or deepens an N+1 shortfall.
 //
 // The exact model then puts the moves into an order in which none does harm. A move that finds no
 // place in it is banned, and the search continues at a low temperature. If the steps wait for each
 // other so long that they miss the window, the next start gets less time.
 //
-// Walk (ballast/ganeti/optimizer/walk.hpp) is better at the last percent of the printed score, but
+// Walk (ganeti/optimizer/walk.hpp) is better at the last percent of the printed score, but
 // it knows no other aim, no goals and no limit on time.
 #pragma once
 
@@ -42,9 +43,6 @@ struct SearchControl {
 
   [[nodiscard]] bool is_over() const { return clock() >= until; }
 };
-
-/// What the time of these steps costs, in the points of Occupancy.
-double effort_points(const Budget& budget, const Steps& steps);
 
 /// Proposes valid plans that do no harm.
 void anneal(const MoveProblem& problem, Pursuit pursuit, const SearchControl& control,

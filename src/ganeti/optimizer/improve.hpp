@@ -95,7 +95,12 @@ void stop_at(const Cluster& cluster, const State& start, const Part& part,
 /// of moves that do so alike the one with the lowest score. Ends where no step gains 0.001 of the
 /// deviation, or at the length limit. Only moves that the rules allow. Where an instance moved more
 /// than once and there is a shorter way to the same end, the plan is that way, best score first.
-BalanceResult level_within(const MoveProblem& problem, StorageKeyId unit);
+BalanceResult level_within(const MoveProblem& problem, StorageKeyId unit,
+                           const MoveFilter& may_make);
+
+/// Whether the first step of such a plan could take an instance off this node.
+bool has_levelling_move(const MoveProblem& problem, StorageKeyId unit, NodeId node,
+                        const MoveFilter& may_make);
 
 // What plans are compared by, and how a plan is cut.
 

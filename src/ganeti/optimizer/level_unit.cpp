@@ -153,13 +153,15 @@ class Leveller {
     result.score_before = result.score_after = work_.score();
     result.lower_bound = score_lower_bound(cluster_, state_, part_.nodes);
     while (!is_full(result)) {
-      const auto best = best_move(fractions_.deviation());
+      const auto best = best_move(part_.instances);
       if (!best) break;
       take(*best, result);
     }
     result.state = state_;
     return result;
   }
+
+  [[nodiscard]] bool can_move(InstanceId id) const { return best_move({&id, 1}).has_value(); }
 
  private:
   struct Choice {
@@ -174,10 +176,10 @@ class Leveller {
            static_cast<std::int64_t>(plan.steps.size()) >= options_.max_length;
   }
 
-  [[nodiscard]] std::optional<Choice> best_move(double deviation) const {
+  [[nodiscard]] std::optional<Choice> best_move(std::span<const InstanceId> instances) const {
     std::optional<Choice> best;
-    double limit = deviation - kLeastGain;
-    for (const InstanceId id : part_.instances) {
+    double limit = fractions_.deviation() - kLeastGain;
+    for (const InstanceId id : instances) {
       if (!uses(cluster_[id], unit_)) continue;
       MoveKinds kinds = work_.kinds(id);
       kinds.failover = false;  // it moves no disks
@@ -240,10 +242,11 @@ class Leveller {
 /// An instance that moved twice goes there at once where it can: the net moves in a new order,
 /// taken where they end alike with fewer steps or less data.
 void compose(const Cluster& cluster, const State& start, const Part& part,
-             const BalanceOptions& options, BalanceResult& plan) {
+             const BalanceOptions& options, const MoveFilter& may_make, BalanceResult& plan) {
   const Cost most{static_cast<std::int64_t>(plan.steps.size()),
                   total_copied_mib(cluster, plan.steps)};
-  const OrderTask task{cluster, start, part, options, false, most, {}};
+  OrderTask task{cluster, start, part, options, false, most, {}};
+  task.may_make = may_make;
   OrderedPlan ordered = order_steps(task, plan.state.placements);
   const Cost cost{static_cast<std::int64_t>(ordered.plan.steps.size()),
                   total_copied_mib(cluster, ordered.plan.steps)};
@@ -256,13 +259,24 @@ void compose(const Cluster& cluster, const State& start, const Part& part,
 
 }  // namespace
 
-BalanceResult level_within(const MoveProblem& problem, StorageKeyId unit) {
+BalanceResult level_within(const MoveProblem& problem, StorageKeyId unit,
+                           const MoveFilter& may_make) {
   return search_within(problem, [&](const MoveProblem& rest) {
     BalanceResult plan =
-        Leveller(rest.cluster, rest.start, rest.part, rest.options, unit, rest.affordable()).run();
-    compose(rest.cluster, rest.start, rest.part, rest.options, plan);
+        Leveller(rest.cluster, rest.start, rest.part, rest.options, unit, rest.affordable(may_make))
+            .run();
+    compose(rest.cluster, rest.start, rest.part, rest.options, may_make, plan);
     return plan;
   });
+}
+
+bool has_levelling_move(const MoveProblem& problem, StorageKeyId unit, NodeId node,
+                        const MoveFilter& may_make) {
+  const Leveller leveller(problem.cluster, problem.start, problem.part, problem.options, unit,
+                          may_make);
+  const auto can_move = std::bind_front(&Leveller::can_move, &leveller);
+  return std::ranges::any_of(problem.start[node].secondaries, can_move) ||
+         std::ranges::any_of(problem.start[node].primaries, can_move);
 }
 
 }  // namespace ballast::ganeti

@@ -13,6 +13,7 @@
 #include "ganeti/balance/limits.hpp"
 #include "ganeti/model/placement_rules.hpp"
 #include "ganeti/model/storage_units.hpp"
+#include "ganeti/optimizer/effort.hpp"
 #include "ganeti/planning/locations.hpp"
 
 namespace ballast::ganeti {
@@ -24,14 +25,21 @@ constexpr std::array kLoadParts{&Load::cpu, &Load::mem, &Load::net, &Load::disk}
 constexpr std::size_t kFirstLoad = limits::kAdditiveCount;
 constexpr std::size_t kFirstPool = kFirstLoad + kLoadParts.size();
 
-// The surcharges, in points for each percent. The fifth power alone values the relief of a unit
-// that is 90 % full, or the use of a new node, less than the copy of one disk.
+/// The points for the cube of the fullest share. With the cube, a percent near 90 % is worth twice
+/// as much as one near 65 %. The term also grows with the group, in which more nodes are about as
+/// full.
+constexpr double kPeakPoints = 150;
 
-/// Above this share, a large instance hardly fits or grows.
-constexpr double kCrowdedShare = 0.8;
-constexpr double kCrowdedPoints = 4;
-/// These are charged once, from kFillingShare on.
-constexpr double kFillingPoints = 30;
+// The surcharges, in points for each percent. The powers alone value the relief of a unit that is
+// 90 % full, or the use of a new node, less than the copy of one disk. No surcharge has a jump and
+// no slope ever falls, or it would pay to overfill one node for the sake of the others.
+
+/// The first percent above kCrowdedShare costs about this, and each further one a little more.
+constexpr double kCrowdedPoints = 2.5;
+constexpr double kCrowdedRise = 0.5;
+/// Beyond so many percent, the slope stays. A steeper one would move instances back and forth
+/// between the nodes of a busy cluster.
+constexpr double kRisingPercent = 12;
 /// The data above this share costs a multiple of its own copy, so that a unit is relieved however
 /// large it is and however slow the network is.
 constexpr double kUrgentShare = 0.9;
@@ -52,8 +60,8 @@ constexpr double kOfflineFault = 2;
 constexpr double kTakeoverFault = 0.4;
 constexpr double kSpaceFault = 0.2;
 constexpr double kLocationFault = 0.05;
-/// An excess of a tenth of the total counts as much as the violation itself.
-constexpr double kExcessFactor = 10;
+/// A node with a violation is under more pressure than any that is only full.
+constexpr double kPressureOfFault = 10;
 
 double inverse_or_zero(double total) { return total > 0 && std::isfinite(total) ? 1 / total : 0; }
 
@@ -63,6 +71,12 @@ bool is_one_pool(const StorageKey& a, const StorageKey& b) {
 }
 
 }  // namespace
+
+double crowded_points(double share) {
+  const double percent = 100 * std::max(0.0, share - kCrowdedShare);
+  const double rising = std::min(percent, kRisingPercent);
+  return kCrowdedPoints * percent + kCrowdedRise * rising * (percent - rising / 2);
+}
 
 Occupancy::Occupancy(const MoveProblem& problem, const State& state)
     : problem_(problem),
@@ -84,15 +98,17 @@ Occupancy::Occupancy(const MoveProblem& problem, const State& state)
   if (std::ranges::any_of(online_, [&](NodeId id) { return !cluster_[id].location_tags.empty(); }))
     locations_ = location_goal(cluster_, problem.part);
 
+  for (const PeakUsage& peak : peaks()) first_peak_ = std::max(first_peak_, peak.share);
   for (const NodeId node : online_) {
     for (std::size_t index = 0; index < width_; ++index) add(sums_of(gauge(node, index)), {}, node);
     add(memories_[node.index()].sums = memory_sums(node), {}, node);
   }
-  const double penalties =
-      price_of_breaches(cluster_, state) + sum_of(problem.part.instances, [&](InstanceId id) {
+  const double points_of_score = kPointsOfScore * as_double(std::ssize(online_));
+  totals_.penalty_points = points_of_score * price_of_breaches(cluster_, state);
+  totals_.location_points =
+      points_of_score * sum_of(problem.part.instances, [&](InstanceId id) {
         return as_double(location_deficit(cluster_[id], cluster_[state[id].primary]));
       });
-  totals_.extra_points += kPointsOfScore * as_double(std::ssize(online_)) * penalties;
   keep();
   assert(keeps_limits());
 }
@@ -156,7 +172,7 @@ void Occupancy::read_units(NodeId id, const NodeState& state) {
     space.urgent_points = kUrgentCopies * kPointsOfCopyHour / (3600 * rate_mib);
     space.goal =
         std::min(std::ceil(total * kNearlyFullPercent / 100) - 1, total - as_double(low_water_mib));
-    space.fault = kSpaceFault;
+    space.is_space = true;
     space.most = std::min(space.most, std::max(space.used, space.goal));
   };
   if (!cluster_.has_storage)
@@ -280,8 +296,10 @@ void Occupancy::read_demands(InstanceId id) {
 double Occupancy::points() const {
   const double nodes = as_double(std::ssize(online_));
   if (online_.empty()) return 0;
-  return nodes * 100 * std::pow(std::max(0.0, totals_.powers) / nodes, 0.2) + totals_.extra_points +
-         totals_.penalty_points;
+  const double mean = std::pow(std::max(0.0, totals_.powers) / nodes, 1.0 / 5);
+  const double peak = std::pow(std::max(0.0, totals_.peak_powers), 3.0 / 20);
+  return 100 * nodes * mean + kPeakPoints * std::sqrt(nodes) * peak + totals_.extra_points +
+         preference_points();
 }
 
 bool Occupancy::keeps_limits() const {
@@ -290,13 +308,13 @@ bool Occupancy::keeps_limits() const {
 
 std::vector<PeakUsage> Occupancy::peaks() const {
   std::vector<PeakUsage> peaks;
-  const auto add_peak = [&](PeakUsage peak, std::size_t index) {
+  const auto add_peak = [&](PeakUsage peak) {
+    const std::size_t index = gauge_of(peak);
     double total = 0;
     for (const NodeId node : online_) {
       const Gauge& one = gauge(node, index);
       if (one.inverse_total == 0) continue;
-      const double share = index == limits::Memory ? memory_share(node, reserved_mib(node))
-                                                   : one.used * one.inverse_total;
+      const double share = share_of(node, index);
       total += 1 / one.inverse_total;
       peak.mean_share += share / one.inverse_total;
       if (!peak.node.is_none() && share <= peak.share) continue;
@@ -310,18 +328,38 @@ std::vector<PeakUsage> Occupancy::peaks() const {
     peaks.push_back(peak);
   };
 
-  add_peak({.resource = PeakUsage::Resource::Memory}, limits::Memory);
-  add_peak({.resource = PeakUsage::Resource::Vcpus}, limits::Vcpus);
-  add_peak({.resource = PeakUsage::Resource::Storage}, limits::NodeDisk);
+  add_peak({.resource = PeakUsage::Resource::Memory});
+  add_peak({.resource = PeakUsage::Resource::Vcpus});
+  add_peak({.resource = PeakUsage::Resource::Storage});
   for (const StorageKeyId unit : pools_)
-    add_peak({.resource = PeakUsage::Resource::Storage, .unit = unit},
-             gauge_of_unit_[unit.index()]);
+    add_peak({.resource = PeakUsage::Resource::Storage, .unit = unit});
   return peaks;
+}
+
+std::size_t Occupancy::gauge_of(const PeakUsage& peak) const {
+  if (peak.resource == PeakUsage::Resource::Memory) return limits::Memory;
+  if (peak.resource == PeakUsage::Resource::Vcpus) return limits::Vcpus;
+  return peak.unit.is_none() ? std::size_t{limits::NodeDisk} : gauge_of_unit_[peak.unit.index()];
+}
+
+double Occupancy::share_of(NodeId node, std::size_t index) const {
+  if (index == limits::Memory) return memory_share(node, reserved_mib(node));
+  return gauge(node, index).used * gauge(node, index).inverse_total;
+}
+
+double Occupancy::share_now(const PeakUsage& peak) const {
+  return share_of(peak.node, gauge_of(peak));
+}
+
+bool Occupancy::is_violating(NodeId node) const {
+  return memories_[node.index()].sums.violations > 0 ||
+         std::ranges::any_of(std::span(gauges_).subspan(node.index() * width_, width_),
+                             [](const Gauge& one) { return one.used > one.goal; });
 }
 
 bool Occupancy::is_misplaced(InstanceId id) const {
   const Sums sums = relation_sums(id, placed_[id]);
-  return sums.violations > 0 || sums.extra_points > 0 || sums.penalty_points > 0;
+  return sums.violations > 0 || sums.location_points > 0 || sums.penalty_points > 0;
 }
 
 bool Occupancy::can_run_on_secondary(InstanceId id) const {
@@ -365,14 +403,16 @@ double Occupancy::memory_share(NodeId node, double reserved) const {
   return (used + reserved) * running.inverse_total;
 }
 
-Occupancy::Sums Occupancy::sums_of(const Gauge& gauge) {
+Occupancy::Sums Occupancy::sums_of(const Gauge& gauge) const {
   Sums sums;
   const double share = gauge.used * gauge.inverse_total;
-  sums.powers = gauge.size * share * congestion(share);
+  const double power = share * congestion(share);
+  sums.powers = gauge.size * power;
+  sums.peak_powers = gauge.size * congestion(power);
+  sums.above_first_peak = gauge.size > 0 && share > first_peak_ + kRoundingOfShares ? 1 : 0;
   sums.extra_points = gauge.spread_weight * (gauge.used - gauge.even) * (gauge.used - gauge.even);
   if (gauge.size > 0 && share > kCrowdedShare) {
-    sums.extra_points += kCrowdedPoints * 100 * (share - kCrowdedShare);
-    if (share >= kFillingShare) sums.extra_points += kFillingPoints;
+    sums.extra_points += crowded_points(share);
     if (share > kUrgentShare)
       sums.extra_points += gauge.urgent_points * (share - kUrgentShare) / gauge.inverse_total;
   }
@@ -382,7 +422,8 @@ Occupancy::Sums Occupancy::sums_of(const Gauge& gauge) {
   if (gauge.used > gauge.most) sums.exceeded_limits = 1;
   if (gauge.used > gauge.goal) {
     const double excess = (gauge.used - gauge.goal) * gauge.inverse_total;
-    sums.violations = gauge.fault * (1 + kExcessFactor * excess);
+    sums.violations = gauge.is_space ? kSpaceFault * (1 + kExcessFactor * excess) : 1;
+    sums.excess = gauge.is_space ? 0 : excess;
   }
   return sums;
 }
@@ -394,8 +435,8 @@ Occupancy::Sums Occupancy::memory_sums(NodeId node) const {
       sums_of({.used = memory_share(node, reserved), .inverse_total = 1, .size = memory.size});
 
   const double shortfall = shortfall_mib(node, reserved);
-  if (shortfall > 0)
-    sums.violations = 1 + kExcessFactor * shortfall * gauge(node, limits::Memory).inverse_total;
+  sums.violations = shortfall > 0 ? 1 : 0;
+  sums.excess = shortfall * gauge(node, limits::Memory).inverse_total;
   if (shortfall > memory.first_shortfall && !problem_.options.ignore_soft_errors)
     sums.exceeded_limits = 1;
   return sums;
@@ -427,7 +468,7 @@ Occupancy::Sums Occupancy::relation_sums(InstanceId id, const Placement& at) con
   if (locations_)
     sums.violations += kLocationFault * locations_->of_instance(id, placed_, at).amount;
   if (!instance.desired_locations.empty())
-    sums.extra_points +=
+    sums.location_points =
         kPointsOfScore * as_double(std::ssize(online_) * location_deficit(instance, primary));
   return sums;
 }
@@ -465,18 +506,28 @@ void Occupancy::add_rule(InstanceId id, RuleId rule_id, const Placement& at, Sum
   if (rule.kind == RuleKind::Apart) sums.violations += kTakeoverFault * as_double(in_the_way);
 }
 
+void Occupancy::Sums::add(const Sums& after, const Sums& before) {
+  powers += after.powers - before.powers;
+  peak_powers += after.peak_powers - before.peak_powers;
+  extra_points += after.extra_points - before.extra_points;
+  penalty_points += after.penalty_points - before.penalty_points;
+  location_points += after.location_points - before.location_points;
+  violations += after.violations - before.violations;
+  excess += after.excess - before.excess;
+  above_first_peak += after.above_first_peak - before.above_first_peak;
+  exceeded_limits += after.exceeded_limits - before.exceeded_limits;
+  breaches += after.breaches - before.breaches;
+}
+
 void Occupancy::add(const Sums& after, const Sums& before, NodeId node) {
-  totals_.powers += after.powers - before.powers;
-  totals_.extra_points += after.extra_points - before.extra_points;
-  totals_.penalty_points += after.penalty_points - before.penalty_points;
-  totals_.violations += after.violations - before.violations;
-  totals_.exceeded_limits += after.exceeded_limits - before.exceeded_limits;
-  totals_.breaches += after.breaches - before.breaches;
+  totals_.add(after, before);
   if (node.is_none()) return;
 
   double& pressure = pressures_[node.index()];
   old_values_.emplace_back(&pressure, pressure);
-  pressure += after.powers - before.powers + kExcessFactor * (after.violations - before.violations);
+  const double faults =
+      after.violations - before.violations + kExcessFactor * (after.excess - before.excess);
+  pressure += after.powers - before.powers + kPressureOfFault * faults;
 }
 
 void Occupancy::shift(NodeId node, const std::vector<Demand>& demands, double sign) {
@@ -486,12 +537,7 @@ void Occupancy::shift(NodeId node, const std::vector<Demand>& demands, double si
     const Sums before = sums_of(one);
     old_values_.emplace_back(&one.used, one.used);
     one.used += sign * demand.amount;
-
-    const Sums after = sums_of(one);
-    change.powers += after.powers - before.powers;
-    change.extra_points += after.extra_points - before.extra_points;
-    change.violations += after.violations - before.violations;
-    change.exceeded_limits += after.exceeded_limits - before.exceeded_limits;
+    change.add(sums_of(one), before);
   }
   add(change, {}, node);
 }

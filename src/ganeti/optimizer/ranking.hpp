@@ -5,12 +5,16 @@
 // decides. They propose valid plans, and a Contest keeps the best one that fits the budget. Plans
 // are compared on the exact model, criterion by criterion, and the user's aim comes last. The empty
 // plan is the first candidate, so no plan is further from the goals than its start.
+//
+// To end a violation is worth any number of steps. To lower the amount of one that remains has a
+// price: if the further steps cost more, the plans are equal in that criterion.
 #pragma once
 
 #include <array>
 #include <compare>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <utility>
 
 #include "ganeti/optimizer/order.hpp"
@@ -19,7 +23,7 @@
 
 namespace ballast::ganeti {
 
-/// The most important first.
+/// The most important first. Outside a repair, Location ranks below all harm.
 enum class Criterion : std::uint8_t {
   // What is still wrong at the end. planning/goals.hpp has the goals.
   Recovery,
@@ -57,11 +61,16 @@ using Propose = std::function<bool(const BalanceResult&)>;
 
 class Contest {
  public:
-  /// The problem must outlive the contest.
+  /// The problem must outlive the contest. RepairScope::Everything is for an explicit repair.
   Contest(const MoveProblem& problem, AimMeasure aim, RepairScope scope = RepairScope::Unpriced);
+
+  /// From now on, a plan must repair something to make the fullest resource fuller.
+  void keep_peak();
 
   /// The plan must be valid. Returns whether it is the best so far. Of equal plans, the first wins.
   bool offer(const BalanceResult& plan);
+  /// Offers the best plan without each of its dearest steps that only lower a violation.
+  void drop_unpaid_steps();
   [[nodiscard]] Propose proposer() { return std::bind_front(&Contest::offer, this); }
   /// For a search that starts after `opening`, which must outlive the result.
   [[nodiscard]] Propose after(const BalanceResult& opening);
@@ -76,11 +85,30 @@ class Contest {
   [[nodiscard]] bool has_fewer_faults(const BalanceResult& plan) const;
 
  private:
+  /// What the criteria before the aim need to know of a plan.
+  struct Standing {
+    Faults faults;
+    double price = 0;  ///< of its steps and restarts, in points
+    std::int64_t copied_mib = 0;
+  };
+  struct Peak {
+    double share;
+    double preference_points;
+  };
+
+  [[nodiscard]] Standing standing_of(const BalanceResult& plan) const;
+  /// Less means that the first is better.
+  [[nodiscard]] std::weak_ordering compare(const Standing& a, const Standing& b) const;
+  [[nodiscard]] bool is_needlessly_fuller(const BalanceResult& plan, const Faults& faults) const;
+
   const MoveProblem& problem_;
   AimMeasure aim_;
   RepairScope scope_;
+  Faults first_faults_;
+  std::optional<Peak> first_peak_;
   BalanceResult best_;
-  std::pair<Faults, AimValue> rank_;
+  Standing standing_;
+  AimValue value_;
 };
 
 /// What the ordering of steps needs of a problem, which must outlive the result.

@@ -2,7 +2,6 @@
 #include "ganeti/optimizer/rebalance.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <optional>
 #include <set>
 
@@ -10,6 +9,7 @@
 #include "core/numbers.hpp"
 #include "ganeti/balance/candidates.hpp"
 #include "ganeti/model/placement_rules.hpp"
+#include "ganeti/optimizer/effort.hpp"
 #include "ganeti/optimizer/harm_order.hpp"
 #include "ganeti/optimizer/improve.hpp"
 #include "ganeti/optimizer/occupancy.hpp"
@@ -19,11 +19,6 @@
 
 namespace ballast::ganeti {
 namespace {
-
-/// What a plan must gain beyond the price of its steps, in the points of Occupancy, for the square
-/// root of the number of nodes. The changes of a few days add up like that, and should not start a
-/// run.
-constexpr double kLeastGainPoints = 4;
 
 constexpr int kMostPasses = 8;
 /// In a larger group, a further pass takes too long for what it finds, unless faults are left.
@@ -114,57 +109,59 @@ MoveFilter possible_moves(const Cluster& cluster) {
 
 /// A brief run of the search in planning/repair.hpp, which knows every goal exactly, but counts
 /// only steps.
-BalanceResult brief_repair(const MoveProblem& problem, bool avoids_harm = false) {
+BalanceResult brief_repair(const MoveProblem& problem, RepairScope scope,
+                           bool avoids_harm = false) {
   return search_within(problem, [&](const MoveProblem& rest) {
     const MoveFilter is_allowed =
         avoids_harm ? harmless_moves(order_task(rest)) : possible_moves(rest.cluster);
-    const auto may_make = [&](const State& state, InstanceId id, Move move) {
-      return rest.budget.may_afford(id, move, state[id]) &&
-             (!is_allowed || is_allowed(state, id, move));
-    };
     return repair_goals({.cluster = rest.cluster,
                          .part = rest.part,
                          .options = rest.options,
                          .is_routine = avoids_harm,
-                         .may_make = may_make,
-                         .is_brief = true},
+                         .may_make = rest.affordable(is_allowed),
+                         .is_brief = true,
+                         .restarts_for_location = scope == RepairScope::Everything},
                         rest.start);
   });
 }
 
-BalanceResult repair_pass(const MoveProblem& problem, const SearchControl& control) {
-  Contest contest(problem, time_of_steps(problem), RepairScope::Everything);
+BalanceResult repair_pass(const MoveProblem& problem, RepairScope scope,
+                          const SearchControl& control) {
+  Contest contest(problem, time_of_steps(problem), scope);
   if (!contest.leaves_faults()) return contest.best();
   anneal(problem, Pursuit::Nothing, control, contest.proposer());
   if (!contest.leaves_faults()) {
-    contest.offer(brief_repair(problem));
+    contest.offer(brief_repair(problem, scope));
     return contest.best();
   }
 
   // With a filter for the budget, a thorough search would spend seconds on moves that it rejects.
   const BalanceResult annealed = contest.best();
-  const BalanceResult shortest = repair_goals({.cluster = problem.cluster,
-                                               .part = problem.part,
-                                               .options = problem.options,
-                                               .may_make = possible_moves(problem.cluster)},
-                                              problem.start);
+  const BalanceResult shortest =
+      repair_goals({.cluster = problem.cluster,
+                    .part = problem.part,
+                    .options = problem.options,
+                    .may_make = possible_moves(problem.cluster),
+                    .restarts_for_location = scope == RepairScope::Everything},
+                   problem.start);
   const bool fixes_more = contest.has_fewer_faults(shortest);
   contest.offer(shortest);
   if (!problem.budget.allows(shortest.steps)) {
-    contest.offer(brief_repair(problem));
+    contest.offer(brief_repair(problem, scope));
   } else if (!fixes_more) {
     return contest.best();
   }
 
   // The annealing does not know takeovers, so it may have done only the rest.
   if (!annealed.steps.empty())
-    contest.offer(followed_by(annealed, brief_repair(problem.after(annealed))));
+    contest.offer(followed_by(annealed, brief_repair(problem.after(annealed), scope)));
   if (total_copied_mib(problem.cluster, contest.best().steps) > 0) {
     MoveProblem migrations = problem;
     migrations.options.disk_moves = false;
-    contest.offer(brief_repair(migrations));
+    contest.offer(brief_repair(migrations, scope));
   }
-  if (contest.does_harm()) contest.offer(brief_repair(problem, true));
+  if (contest.does_harm()) contest.offer(brief_repair(problem, scope, true));
+  contest.drop_unpaid_steps();
   return contest.best();
 }
 
@@ -197,14 +194,9 @@ class Openings {
     try_repair_after(problem_.empty_plan());
   }
 
-  /// Returns whether the repair leaves fewer faults than the best plan did. Without a recovery, the
-  /// repair after no steps is the very plan of --repair.
-  bool try_repair_after(BalanceResult first) {
-    const bool recovers = problem_.cluster.is_recovering;
-    if (recovers) first = followed_by(first, urgent_steps(problem_.after(first), true));
-    first = followed_by(first, quick_repair(problem_.after(first), control_));
-    if (recovers) first = followed_by(first, urgent_steps(problem_.after(first), true));
-    return try_opening(first);
+  /// Returns whether the repair leaves fewer faults than the best plan did.
+  bool try_repair_after(const BalanceResult& first) {
+    return try_opening(followed_by(first, routine_repair(problem_.after(first), control_)));
   }
 
  private:
@@ -234,28 +226,30 @@ class Openings {
   RestSearch search_;
 };
 
-AimMeasure congestion_of(const MoveProblem& problem, bool needs_least_gain) {
-  const double nodes = as_double(std::ssize(target_nodes(problem.cluster, problem.part)));
-  const double least_gain = needs_least_gain ? kLeastGainPoints * std::sqrt(nodes) : 0;
-  return [&problem, least_gain](const BalanceResult& plan) {
+Contest headroom_contest(const MoveProblem& problem, bool needs_least_gain) {
+  const double least_gain = needs_least_gain ? least_gain_points(problem) : 0;
+  Contest contest(problem, [&problem, least_gain](const BalanceResult& plan) {
     const double effort =
-        plan.steps.empty() ? 0 : least_gain + effort_points(problem.budget, plan.steps);
+        plan.steps.empty() ? 0 : least_gain + balancing_points(problem.budget, plan.steps);
     return AimValue{Occupancy(problem, plan.state).points() + effort};
-  };
+  });
+  contest.keep_peak();
+  return contest;
 }
 
 BalanceResult headroom_pass(const MoveProblem& problem, const Cluster& held,
                             const SearchControl& control) {
-  Contest contest(problem, congestion_of(problem, true));
+  Contest contest = headroom_contest(problem, true);
   Openings(problem, held, control, contest, [&](const MoveProblem& rest, const Propose& propose) {
     anneal(rest, Pursuit::Congestion, control, propose);
   }).run();
+  contest.drop_unpaid_steps();
   return contest.best();
 }
 
 BalanceResult best_relief(const MoveProblem& problem, const SearchControl& control,
                           bool needs_least_gain) {
-  Contest contest(problem, congestion_of(problem, needs_least_gain));
+  Contest contest = headroom_contest(problem, needs_least_gain);
   anneal(problem, Pursuit::Congestion, control, contest.proposer());
   return contest.best();
 }
@@ -275,7 +269,7 @@ BalanceResult headroom_passes(const MoveProblem& problem, const Cluster& held,
     return first;
   }
 
-  Contest contest(problem, congestion_of(problem, false));
+  Contest contest = headroom_contest(problem, false);
   finish_passes(problem, std::move(first), pass, contest);
   return contest.best();
 }
@@ -298,9 +292,10 @@ BalanceResult rule_fixes(const MoveProblem& problem) {
   return mend_within(problem, *repair_goal(problem.cluster, problem.part, RepairScope::RulesOnly));
 }
 
-BalanceResult quick_repair(const MoveProblem& problem, const SearchControl& control) {
-  const auto pass = [&](const MoveProblem& rest) { return repair_pass(rest, control); };
-  Contest contest(problem, time_of_steps(problem), RepairScope::Everything);
+BalanceResult quick_repair(const MoveProblem& problem, RepairScope scope,
+                           const SearchControl& control) {
+  const auto pass = [&](const MoveProblem& rest) { return repair_pass(rest, scope, control); };
+  Contest contest(problem, time_of_steps(problem), scope);
   finish_passes(problem, pass(problem), pass, contest);
 
   // The smaller repairs can use up the only space that a large instance of an offline node fits.
@@ -318,22 +313,29 @@ BalanceResult quick_repair(const MoveProblem& problem, const SearchControl& cont
   return plan;
 }
 
+BalanceResult routine_repair(const MoveProblem& problem, const SearchControl& control) {
+  if (!problem.cluster.is_recovering) return quick_repair(problem, RepairScope::Unpriced, control);
+  BalanceResult plan = urgent_steps(problem, true);
+  plan = followed_by(plan, quick_repair(problem.after(plan), RepairScope::Unpriced, control));
+  return followed_by(plan, urgent_steps(problem.after(plan), true));
+}
+
 BalanceResult worthwhile_relief(const MoveProblem& problem, const SearchControl& control) {
   return best_relief(problem, control, true);
 }
 
-BalanceResult rebalance_for_headroom(const MoveProblem& problem, const Cluster& held,
+HeadroomPlans rebalance_for_headroom(const MoveProblem& problem, const Cluster& held,
                                      const SearchControl& control) {
   if (!problem.budget.limits_sum() || is_large(problem))
-    return headroom_passes(problem, held, control);
+    return {.plan = headroom_passes(problem, held, control)};
 
   // A limit that the best plan keeps anyway must not lead the search elsewhere.
   BalanceResult unlimited =
       headroom_passes(problem.within(problem.budget.unlimited()), held, control);
-  Contest contest(problem, congestion_of(problem, false));
-  if (contest.offer(unlimited) && !contest.leaves_faults()) return unlimited;
-  contest.offer(headroom_passes(problem, held, control));
-  return contest.best();
+  Contest contest = headroom_contest(problem, false);
+  if (!contest.offer(unlimited) || (contest.leaves_faults() && !unlimited.steps.empty()))
+    contest.offer(headroom_passes(problem, held, control));
+  return {.plan = contest.best(), .unlimited = std::move(unlimited)};
 }
 
 BalanceResult rebalance_for_score(const MoveProblem& problem, const Cluster& held,

@@ -21,13 +21,25 @@ BalanceResult rule_fixes(const MoveProblem& problem);
 /// The steps of a recovery, and then those that fix broken rules.
 BalanceResult urgent_steps(const MoveProblem& problem, bool with_mirrors);
 
-/// The quickest plan found that fixes as much as any other. Each step has its purpose.
-BalanceResult quick_repair(const MoveProblem& problem, const SearchControl& control);
+/// The quickest plan found that fixes as much as any other. Each step has its purpose. The repair
+/// within a rebalance has RepairScope::Unpriced, and does no harm for a location conflict.
+BalanceResult quick_repair(const MoveProblem& problem, RepairScope scope,
+                           const SearchControl& control);
+
+/// What a rebalance would recover and repair, without any balancing.
+BalanceResult routine_repair(const MoveProblem& problem, const SearchControl& control);
 
 // In `held`, some instances of the problem's cluster cannot move. Only an opening moves them.
 
-/// The plan with the lowest sum of Occupancy::points() and effort_points().
-BalanceResult rebalance_for_headroom(const MoveProblem& problem, const Cluster& held,
+struct HeadroomPlans {
+  BalanceResult plan;
+  /// The plan without the limits, if the search has made it. The advice needs no second search
+  /// then.
+  std::optional<BalanceResult> unlimited{};
+};
+
+/// The plan with the lowest sum of Occupancy::points() and balancing_points().
+HeadroomPlans rebalance_for_headroom(const MoveProblem& problem, const Cluster& held,
                                      const SearchControl& control);
 
 /// The best plan that only relieves nodes; empty unless that gains enough to be worth a run.

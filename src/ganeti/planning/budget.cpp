@@ -179,10 +179,10 @@ BalanceResult MoveProblem::empty_plan() const {
           .lower_bound = score_lower_bound(cluster, start, part.nodes)};
 }
 
-MoveFilter MoveProblem::affordable() const {
-  if (!budget.limits_effort()) return {};
-  return [this](const State& state, InstanceId id, Move move) {
-    return budget.may_afford(id, move, state[id]);
+MoveFilter MoveProblem::affordable(MoveFilter may_make) const {
+  if (!budget.limits_effort()) return may_make;
+  return [this, may_make = std::move(may_make)](const State& state, InstanceId id, Move move) {
+    return budget.may_afford(id, move, state[id]) && (!may_make || may_make(state, id, move));
   };
 }
 

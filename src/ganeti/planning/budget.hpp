@@ -103,8 +103,9 @@ struct MoveProblem {
   /// `other` must outlive the result.
   [[nodiscard]] MoveProblem with_cluster(const Cluster& other) const;
   [[nodiscard]] BalanceResult empty_plan() const;
-  /// Rejects the moves that alone exceed the budget. It must not outlive the problem.
-  [[nodiscard]] MoveFilter affordable() const;
+  /// Rejects the moves that alone exceed the budget, and those that `may_make` rejects. It must not
+  /// outlive the problem.
+  [[nodiscard]] MoveFilter affordable(MoveFilter may_make = {}) const;
 
   const Cluster& cluster;
   const State& start;

@@ -92,10 +92,11 @@ MendResult mend(const Cluster& cluster, const State& state, const Part& part,
   return result;
 }
 
-BalanceResult mend_within(const MoveProblem& problem, const Goal& goal) {
+BalanceResult mend_within(const MoveProblem& problem, const Goal& goal,
+                          const MoveFilter& may_make) {
   return search_within(problem, [&](const MoveProblem& rest) {
     return mend_allowed({rest.cluster, rest.part, rest.options, goal,
-                         allowed_effects(rest.cluster, rest.affordable())},
+                         allowed_effects(rest.cluster, rest.affordable(may_make))},
                         rest.start);
   });
 }
@@ -136,12 +137,13 @@ namespace {
 class LeftFinder {
  public:
   LeftFinder(const Cluster& cluster, const State& state, const Part& part,
-             const BalanceOptions& options, const Goal& goal)
+             const BalanceOptions& options, const Goal& goal, const MoveDrawback& drawback)
       : cluster_(cluster),
         state_(state),
         part_(part),
         options_(options),
         goal_(goal),
+        drawback_(drawback),
         targets_(roomiest_first(cluster, state, part)) {
     constexpr std::size_t kMostAsked = 48;  // fuller nodes have no better reasons
     targets_.resize(std::min(targets_.size(), kMostAsked));
@@ -191,6 +193,8 @@ class LeftFinder {
     // Those that cannot move at all say least; of the others the smallest comes nearest.
     auto nearest = std::ranges::find_if(here, [&](InstanceId id) { return is_cut_off(id); });
     if (nearest == here.end())
+      nearest = std::ranges::find_if(here, [&](InstanceId id) { return !drawback_of(id).empty(); });
+    if (nearest == here.end())
       nearest = std::ranges::min_element(here, {}, [&](InstanceId id) {
         const bool is_still = !is_considered(cluster_, state_, options_, id);
         return std::pair(is_still, cluster_[id].memory_mib);
@@ -202,18 +206,32 @@ class LeftFinder {
                      reason.refusal});
   }
 
-  /// Whether a move of it would help, had the plan not ended.
-  [[nodiscard]] bool is_cut_off(InstanceId id) const {
-    if (options_.max_length < 0) return false;
+  /// Whether the instance has a move that lowers the deficit, and that `is_meant` accepts.
+  template <class IsMeant>
+  [[nodiscard]] bool has_helping_move(InstanceId id, const IsMeant& is_meant) const {
     const MendTask task{cluster_, part_, options_, goal_};
     bool helps = false;
-    const auto look_at = [&](Move, const MoveEffect& effect) {
+    const auto look_at = [&](Move move, const MoveEffect& effect) {
       const auto change = task.change(state_, id, effect);
-      helps = helps || (change && is_less(*change, {}));
+      helps = helps || (change && is_less(*change, {}) && is_meant(move));
       return helps;
     };
     sample_moves(cluster_, state_, options_, id, {targets_, 1, look_at});
     return helps;
+  }
+
+  /// Whether a move of it would help, had the plan not ended.
+  [[nodiscard]] bool is_cut_off(InstanceId id) const {
+    return options_.max_length >= 0 && has_helping_move(id, [&](Move move) {
+             return !drawback_ || drawback_(id, move).empty();
+           });
+  }
+
+  /// What speaks against the first move of it that would help.
+  [[nodiscard]] std::string_view drawback_of(InstanceId id) const {
+    std::string_view text;
+    const auto has_drawback = [&](Move move) { return !(text = drawback_(id, move)).empty(); };
+    return drawback_ && has_helping_move(id, has_drawback) ? text : "";
   }
 
   /// Which rule refuses most of the instance's moves; of equals the first.
@@ -223,6 +241,8 @@ class LeftFinder {
       return {has_copies ? "is excluded from moves" : "is not mirrored and cannot be moved", {}};
     }
     if (is_cut_off(id)) return {"could move, but the plan has reached its limits", {}};
+    if (const std::string_view drawback = drawback_of(id); !drawback.empty())
+      return {fmt::format("could move, but that would {}", drawback), {}};
     std::map<Rule, int> counts;
     std::map<Rule, Refusal> first;
     bool is_possible = false;
@@ -251,6 +271,7 @@ class LeftFinder {
   const Part& part_;
   const BalanceOptions& options_;
   const Goal& goal_;
+  const MoveDrawback& drawback_;
   std::vector<NodeId> targets_;
   std::vector<LeftOver> left_;
 };
@@ -258,8 +279,9 @@ class LeftFinder {
 }  // namespace
 
 std::vector<LeftOver> left_over(const Cluster& cluster, const State& state, const Part& part,
-                                const BalanceOptions& options, const Goal& goal) {
-  return LeftFinder(cluster, state, part, options, goal).run();
+                                const BalanceOptions& options, const Goal& goal,
+                                const MoveDrawback& drawback) {
+  return LeftFinder(cluster, state, part, options, goal, drawback).run();
 }
 
 namespace {
@@ -542,7 +564,14 @@ class GoalRepair {
   }
 
   MoveSequence separate_locations(const State& start, std::size_t made) {
-    return mended_below({&placing_, &freeing_}, *locations_, start, made);
+    MendTask placing = placing_;
+    placing.allows = [&](const State& state, InstanceId id, const MoveEffect& effect) {
+      const bool restarts =
+          cannot_migrate(cluster_[id]) && effect.placement.primary != state[id].primary;
+      return (task_.restarts_for_location || !restarts) &&
+             (!placing_.allows || placing_.allows(state, id, effect));
+    };
+    return mended_below({&placing, &freeing_}, *locations_, start, made);
   }
 
   [[nodiscard]] bool needs_beam(const State& state) const {

@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "ganeti/balance/balance.hpp"
@@ -107,11 +108,15 @@ struct LeftOver {
   MaybeRefusal refusal;  ///< the rule that stands in the way of most moves
 };
 
+/// What a move would do that keeps a plan from making it; empty if there is nothing.
+using MoveDrawback = std::function<std::string_view(InstanceId, Move)>;
+
 /// What of the goal is not reached in this state: for each node the instance that comes nearest to
 /// leaving it (of an offline node: each), with the rule that keeps it there; then the rest,
 /// instance by instance.
 std::vector<LeftOver> left_over(const Cluster& cluster, const State& state, const Part& part,
-                                const BalanceOptions& options, const Goal& goal);
+                                const BalanceOptions& options, const Goal& goal,
+                                const MoveDrawback& drawback = {});
 
 // What the parts of the search for a mending plan share.
 
@@ -137,7 +142,8 @@ struct MendTask {
 };
 
 /// The fewest moves found that reach the goal, or come nearest to it, within the budget.
-BalanceResult mend_within(const MoveProblem& problem, const Goal& goal);
+BalanceResult mend_within(const MoveProblem& problem, const Goal& goal,
+                          const MoveFilter& may_make = {});
 
 // The repair of all goals of goals.hpp.
 
@@ -150,6 +156,8 @@ struct RepairTask {
   bool is_routine = false;
   MoveFilter may_make{};
   bool is_brief = is_routine;  ///< It does a fraction of the work.
+  /// Whether an instance that cannot migrate live may be restarted for a location conflict.
+  bool restarts_for_location = true;
 };
 
 /// As few steps as the searches find that fix as much as they can.
