@@ -114,17 +114,20 @@ Exit balance_group(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
   return deliver(snapshot, part, report->result().steps, describe, settings, output);
 }
 
-Exit balance_groups(const ganeti::Snapshot& snapshot, const std::vector<ganeti::Part>& groups,
+Exit balance_groups(const ganeti::Snapshot& snapshot, const std::vector<GroupTurn>& turns,
                     const HbalSettings& settings, Output& output) {
   ganeti::Snapshot now = snapshot;
   Steps steps;
   std::vector<plan::Plan> plans;
-  for (const ganeti::Part& part : groups) {
+  HbalSettings repairing = settings;
+  repairing.request.aim = ganeti::aim::RoutineRepair{};
+  for (const auto& [part, only_repairs] : turns) {
     output.say("\n");
-    const auto report =
-        plan_group(now, part, steps, settings, when_output_closes(settings), output);
+    const auto report = plan_group(now, part, steps, only_repairs ? repairing : settings,
+                                   when_output_closes(settings), output);
     if (!report) return report.error();
-    warn_of_unfinished_drain(now.cluster, report->result().state, part, settings, output);
+    if (!only_repairs)
+      warn_of_unfinished_drain(now.cluster, report->result().state, part, settings, output);
     plans.push_back(report->plan());
     append_all(steps, report->result().steps);
     // A placement rule can tie instances of different groups.
@@ -136,7 +139,7 @@ Exit balance_groups(const ganeti::Snapshot& snapshot, const std::vector<ganeti::
         fmt::format("\nAll node groups: {}, about {}.\n", counted(steps.size(), "step"),
                     duration_text(seconds_of(now.cluster, steps, settings.request.limits.window))));
   }
-  const auto describe = [&] { return joined_plan(snapshot, groups, plans); };
+  const auto describe = [&] { return joined_plan(snapshot, turns, plans); };
   return deliver(snapshot, ganeti::whole_part(now.cluster), steps, describe, settings, output);
 }
 
@@ -165,9 +168,9 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   }
   if (auto presented = present_cluster(*snapshot, settings, output); !presented)
     return presented.error();
-  if (const auto groups = groups_to_join(*snapshot, settings); !groups.empty()) {
+  if (const auto turns = turns_of_groups(*snapshot, settings); !turns.empty()) {
     measure_copy_rates(*snapshot, settings);
-    return balance_groups(*snapshot, groups, settings, output);
+    return balance_groups(*snapshot, turns, settings, output);
   }
   const auto part = choose_group(*snapshot, settings.group, output);
   if (!part) return part.error();
