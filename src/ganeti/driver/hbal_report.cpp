@@ -83,9 +83,10 @@ std::vector<UnitSpread> unit_spreads(const Cluster& cluster, const State& state,
 }
 
 /// An empty plan does not mean that the storage units are even, or have free space.
-void note_unit_usage(const MoveProblem& problem, bool has_sought_headroom, plan::Plan& plan) {
-  const Cluster& cluster = problem.cluster;
-  const std::vector<UnitSpread> spreads = unit_spreads(cluster, problem.start, problem.part);
+void note_unit_usage(const Snapshot& snapshot, const Part& part, const BalanceOptions& options,
+                     bool has_sought_headroom, plan::Plan& plan) {
+  const Cluster& cluster = snapshot.cluster;
+  const std::vector<UnitSpread> spreads = unit_spreads(cluster, snapshot.state, part);
   if (spreads.empty()) return;
   const auto usage = [&](double share, NodeId node) {
     return fmt::format("{} on {}", whole_percent(share), cluster[node].alias);
@@ -101,7 +102,7 @@ void note_unit_usage(const MoveProblem& problem, bool has_sought_headroom, plan:
   }
 
   for (const UnitSpread& one : spreads) {
-    const bool has_mirrors = std::ranges::any_of(problem.part.instances, [&](InstanceId id) {
+    const bool has_mirrors = std::ranges::any_of(part.instances, [&](InstanceId id) {
       return has_secondary(cluster[id].disk_template) &&
              contains(cluster[id].disks, one.unit, &Disk::unit);
     });
@@ -113,6 +114,7 @@ void note_unit_usage(const MoveProblem& problem, bool has_sought_headroom, plan:
         &one == fullest ? "has a usage of only " + least
                         : fmt::format("ranges from {} to {}", least, usage(one.most, one.fullest));
 
+    const MoveProblem problem(cluster, snapshot.state, part, options, budget_of(cluster, {}));
     std::string advice = "no allowed copy evens it out";
     if (can_even_out(problem, one.unit, one.fullest)) {
       advice = fmt::format("--only-storage {} evens it out, however much it must copy", unit);
@@ -362,9 +364,7 @@ plan::Plan BalanceReport::plan() const {
   plan.notes.insert(plan.notes.end(), found_.notes.begin(), found_.notes.end());
   // The other tasks do not aim at balance.
   if (plan.steps.empty() && !request.options.evacuation && !settings_.has_other_aim())
-    note_unit_usage({snapshot_.cluster, snapshot_.state, part_, request.options,
-                     budget_of(snapshot_.cluster, {})},
-                    seeks_headroom, plan);
+    note_unit_usage(snapshot_, part_, request.options, seeks_headroom, plan);
   append_all(plan.warnings, found_.warnings);
   add_breaches(snapshot_.cluster, snapshot_.state, result().state, part_, plan);
   if (!found_.blocked.empty()) {
