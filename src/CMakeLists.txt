@@ -92,4 +92,5 @@ ballast_no_source_forgotten()
 # lanes). Values stay the same. Functions that are worth a second version are marked BALLAST_WIDE_VECTORS.
 ballast_compile_libraries(HOT_LOOPS
   ganeti/score/kernels.cpp ganeti/balance/kernels.cpp ganeti/allocate/class_bounds.cpp ganeti/allocate/failure_arrays.cpp
-  ganeti/optimizer/end_state.cpp ganeti/optimizer/occupancy.cpp ganeti/optimizer/annealing.cpp)
+  ganeti/optimizer/end_state.cpp ganeti/optimizer/occupancy.cpp ganeti/optimizer/annealing.cpp
+  tidb/simulation/pd/balancer.cpp tidb/simulation/pd/replica_layout.cpp tidb/simulation/pd/replica_moves.cpp)

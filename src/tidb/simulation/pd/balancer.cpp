@@ -136,6 +136,8 @@ Balancer::Balancer(Replicas& replicas, double low_space_ratio, const BalancerSet
 }
 
 bool Balancer::refine() {
+  tries_all_ = true;
+  if (has_skipped_) return true;
   return std::exchange(piece_, std::max(piece_ / 2, smallest_piece_)) > smallest_piece_;
 }
 
@@ -244,28 +246,58 @@ struct Balancer::Round {
 
   std::vector<Ranking> sources;  ///< by class, with the highest score first
   std::vector<double> sent;
-  /// The classes of a source and a target between which no replica can move.
-  std::set<std::pair<std::size_t, std::size_t>> barred{};
+  /// The classes of a target and a source between which nothing more moves in this round.
+  std::vector<bool> barred;
+  bool tries_all = false;
   double received = 0;  ///< by the present target
   /// The weight that a limit of 1 allows. The first move sets it so that it takes one piece.
   double allowance = 0;
 };
 
+void Balancer::classify_stores() {
+  std::map<std::vector<int>, std::size_t> classes;
+  std::map<int, std::size_t> zones;
+  for (std::vector<int>& traits : traits_of(replicas_.layout)) {
+    const std::size_t store = class_of_.size();
+    class_of_.push_back(classes.try_emplace(std::move(traits), classes.size()).first->second);
+    first_of_zone_.push_back(
+        zones.try_emplace(replicas_.layout.domain(store, 0), store).first->second);
+  }
+  class_count_ = classes.size();
+  backoffs_.resize(class_count_);
+}
+
+Balancer::Backoff& Balancer::backoff_of(std::size_t source, std::size_t target) {
+  const bool changes_zone = first_of_zone_[source] != first_of_zone_[target];
+  std::vector<Backoff>& row = backoffs_[class_of_[changes_zone ? first_of_zone_[target] : target]];
+  row.resize(class_count_);
+  return row[class_of_[source]];
+}
+
 bool Balancer::feed(std::size_t target, Round& round) {
   constexpr int kMostSources = 8;
+  constexpr std::uint32_t kLongestBackoff = 255;
   const double threshold = score(target, tolerance_, per_weight_);
+  const std::size_t first_pair = class_of_[target] * class_count_;
   Round::Ranking* best = nullptr;
   for (std::size_t i = 0; i < round.sources.size(); ++i) {
     Round::Ranking& one = round.sources[i];
-    if (!one.empty() && one.begin()->first > (best == nullptr ? threshold : best->begin()->first) &&
-        !round.barred.contains({i, class_of_[target]}))
-      best = &one;
+    if (one.empty() || one.begin()->first <= (best == nullptr ? threshold : best->begin()->first) ||
+        round.barred[first_pair + i])
+      continue;
+    const bool is_skipped =
+        !round.tries_all && backoff_of(one.begin()->second, target).last_round >= round_;
+    has_skipped_ = has_skipped_ || is_skipped;
+    if (!is_skipped) best = &one;
   }
   // Only sizes that contradict each other can keep replicas going back and forth for so long.
   if (best == nullptr || moves_ > 200'000 + 100 * replicas_.stores.size()) return false;
   const double add_limit = replicas_.stores[target].add_peer_limit;
   // Smaller moves would only fragment the groups, and keep the balancer running.
   const double sliver = piece_ / 25;
+  const std::size_t source_class = class_of_[best->begin()->second];
+  Backoff& backoff = backoff_of(best->begin()->second, target);
+  bool has_missed = false;
   auto next = best->begin();
   for (int i = 0; i < kMostSources && next != best->end() && next->first > threshold; ++i, ++next) {
     const std::size_t source = next->second;
@@ -277,7 +309,9 @@ bool Balancer::feed(std::size_t target, Round& round) {
     if (wanted < sliver || next->first <= score(target, tolerance_, replicas_.stores[source]))
       continue;
     const double moved = shift(source, target, wanted);
+    has_missed = has_missed || moved <= 0;
     if (moved < sliver / 2) continue;
+    backoff = {};
     round.allowance = allowance;
     round.received += moved;
     round.sent[source] += moved;
@@ -286,19 +320,21 @@ bool Balancer::feed(std::size_t target, Round& round) {
       best->emplace(source_score(source), source);
     return allowance * add_limit - round.received > sliver;
   }
-  round.barred.emplace(class_of_[best->begin()->second], class_of_[target]);
+  round.barred[first_pair + source_class] = true;
+  if (has_missed && backoff.last_round < round_) {
+    backoff.last_round = round_ + backoff.rounds;
+    backoff.rounds = std::min(2 * backoff.rounds + 1, kLongestBackoff);
+  }
   return true;
 }
 
 std::optional<double> Balancer::round() {
   const std::vector<Holder>& stores = replicas_.stores;
+  ++round_;
+  has_skipped_ = false;
+  const bool tries_all = std::exchange(tries_all_, false);
   if (piece_ <= 0) return std::nullopt;
-  if (class_of_.empty()) {
-    std::map<std::vector<int>, std::size_t> classes;
-    for (std::vector<int>& traits : traits_of(replicas_.layout))
-      class_of_.push_back(classes.try_emplace(std::move(traits), classes.size()).first->second);
-    class_count_ = classes.size();
-  }
+  if (class_of_.empty()) classify_stores();
   // PD tolerates 0.5 % of the largest store, and at least one Region. With less than half a piece,
   // a move could be undone by the next.
   const double region = per_weight_.regions > 0 ? 1 / per_weight_.regions : 0;
@@ -313,7 +349,8 @@ std::optional<double> Balancer::round() {
   }
   if (targets.empty()) return std::nullopt;
   std::ranges::sort(targets);
-  Round round{std::vector<Round::Ranking>(class_count_), std::vector<double>(stores.size())};
+  Round round{std::vector<Round::Ranking>(class_count_), std::vector<double>(stores.size()),
+              std::vector<bool>(class_count_ * class_count_), tries_all};
   for (std::size_t i = 0; i < stores.size(); ++i) {
     if (const double own = source_score(i); stores[i].is_target && own > targets[0].first)
       round.sources[class_of_[i]].emplace(own, i);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <vector>
 
@@ -51,7 +52,8 @@ class Balancer {
   void probe_empty_stores();
   /// Balances for a short while, and returns its seconds. None if no move is worthwhile.
   std::optional<double> round();
-  /// A large cluster starts with large pieces. Halves them, unless they are small enough already.
+  /// Lets the next round try harder: with all pairs of stores, or else with pieces of half the
+  /// size, because a large cluster starts with large ones. Returns false if neither is left to try.
   bool refine();
 
   /// The weight of the replicas that one move takes.
@@ -61,6 +63,13 @@ class Balancer {
  private:
   struct Round;
 
+  /// Most pairs of stores can never exchange a replica, because their zones differ. To find that
+  /// out takes most of the time, so each further failure doubles the rounds until the next attempt.
+  struct Backoff {
+    std::uint32_t last_round = 0;  ///< in which the pair is skipped
+    std::uint32_t rounds = 0;
+  };
+
   /// PD's Region score, if the store had `more` weight in replicas of the size of those of `like`.
   [[nodiscard]] double score(std::size_t store, double more, const StoreLoad& like) const;
   [[nodiscard]] double source_score(std::size_t store) const {
@@ -69,6 +78,8 @@ class Balancer {
   [[nodiscard]] bool permits(std::size_t group, std::size_t replica, std::size_t target) const;
   /// Moves up to `weight`, and returns how much it has moved.
   double shift(std::size_t source, std::size_t target, double weight);
+  Backoff& backoff_of(std::size_t source, std::size_t target);
+  void classify_stores();
   /// Returns false if the target can get nothing more in this round.
   bool feed(std::size_t target, Round& round);
 
@@ -77,7 +88,14 @@ class Balancer {
   BalancerSettings settings_;
   std::vector<std::size_t> class_of_;  ///< the rules treat the stores of a class alike
   std::size_t class_count_ = 0;
-  StoreLoad per_weight_;  ///< the mean amounts of the replicas
+  /// By the class of the target, and then of the source.
+  std::vector<std::vector<Backoff>> backoffs_;
+  /// For each store, the first of its zone. It stands for the others as a target of other zones.
+  std::vector<std::size_t> first_of_zone_;
+  std::uint32_t round_ = 0;
+  bool has_skipped_ = false;  ///< the last round has omitted a pair because of an earlier failure
+  bool tries_all_ = false;    ///< the next round omits none
+  StoreLoad per_weight_;      ///< the mean amounts of the replicas
   double piece_ = 0;
   double smallest_piece_ = 0;
   std::size_t moves_ = 0;

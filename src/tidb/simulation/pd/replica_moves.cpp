@@ -68,10 +68,13 @@ class Mover {
       for (const std::size_t store : wave) duties_[store].is_removed = true;
       removals += wave.size();
     }
-    // Many pieces for each receiver make the result smooth, and the budget keeps it fast.
-    constexpr std::size_t kBudget = 10'000;
-    pieces_ = static_cast<double>(
-        std::clamp<std::size_t>(std::min(kBudget / removals, 50 * stores_.size()), 4, kBudget));
+    // Many pieces for each receiver make the result smooth, and a bound on their total keeps it
+    // fast. That bound is higher if it would leave a store in only a few large pieces.
+    constexpr std::size_t kUsualTotal = 2500;
+    constexpr std::size_t kLargestTotal = 10'000;
+    const std::size_t least = std::clamp<std::size_t>(kLargestTotal / removals, 4, 48);
+    pieces_ =
+        static_cast<double>(std::max(least, std::min(kUsualTotal / removals, 50 * stores_.size())));
   }
 
   Moves run() {
