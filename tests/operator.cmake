@@ -14,7 +14,7 @@ ballast_script_test(operator/questions operator operator/questions_test.py --bin
 ballast_script_test(operator/fdb-manifest operator operator/fdb_manifest_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-peers operator operator/fdb_peers_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-copies operator operator/fdb_copies_test.py --bin "${CMAKE_BINARY_DIR}/bin")
-foreach(name answers arguments free_text goals hidden_values hints pipelines prerequisites printed_paths quotas successors unattended written_files)
+foreach(name advice answers arguments free_text goals hidden_values hints pipelines prerequisites printed_paths quotas successors unattended written_files)
   ballast_script_test(operator/${name} operator operator/${name}_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 endforeach()
 # Independent models of the operators' plans; longer with BALLAST_LONG=1.
@@ -79,6 +79,7 @@ foreach(law_and_case "fault;4" "progress;19")
   ballast_script_test(operator/laws-${law}-${law_and_case} operator operator/laws/run.py --bin "${CMAKE_BINARY_DIR}/bin"
                       --seed 1 --db fdb --law ${law} --case ${law_and_case})
 endforeach()
+ballast_script_test(operator/advice-law operator operator/laws/advice.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/routes operator operator/laws/routes.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/outages operator operator/outages_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/survival operator operator/survival_test.py --bin "${CMAKE_BINARY_DIR}/bin")

@@ -57,6 +57,16 @@ class Tiflash(unittest.TestCase):
             desired = edited(desired, [index, "spec", "template", "spec", "resources"], {"cpu": "2"})
             self.assertEqual(UNREADABLE in codes(ask("plan", current=current, desired=desired, pd=files["pd"])), fails)
 
+    def test_a_scale_in_below_the_replicas_of_a_table_needs_sql(self):
+        for left, labels in (1, ("zone",)), (1, ()), (0, ("zone",)):
+            (block,) = ask("plan", f"--set=tiflash.replicas={left}", **with_tiflash(2, labels))["blocked"]
+            sql, stay = block["remedies"]
+            (command,) = sql["commands"]
+            self.assertRegex(command, f'^mysql .*SET TIFLASH REPLICA {left}".* WHERE REPLICA_COUNT > {left}')
+            self.assertEqual("LOCATION LABELS" in command, bool(left and labels))
+            self.assertNotIn("blocked_by", sql)
+            self.assertEqual(stay["set"], ["tiflash.replicas=2"])
+
     def test_drain(self):
         for count, labels, stopped, expected in ((1, (), [0], {"failed"}), (2, (), [0], set()), (2, (), [0, 2], {"failed"}),
                                                  (2, ["zone"], [0, 2], {"not_checked"}), (2, ["zone"], [0, 1], {"failed"})):

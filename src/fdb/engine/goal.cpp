@@ -139,8 +139,8 @@ engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal) {
       "three_data_hall, regions or other scheduling rules";
 
   const plan::Plan* saved = cluster.request.saved;
-  const auto found =
-      saved != nullptr ? confirm_goal(goal, space, *saved) : search_goal(goal, space);
+  const auto found = saved != nullptr ? confirm_goal(goal, space, *saved)
+                                      : search_goal(goal, space, *cluster.request.budget);
   if (!found) return engine::rejection({"F017", "--goal", found.error().message});
 
   // The request of a saved plan has these assignments already.

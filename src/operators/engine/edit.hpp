@@ -41,6 +41,9 @@ struct EditFacts {
   std::shared_ptr<const kube::Admission> admission{};
   /// Those of which the plan creates pods or PVCs, if something restricts their namespace.
   std::vector<kube::Workload> workloads{};
+  /// The edit without which the end state would block a later restart. It has no assignments if
+  /// there is no such trap. Every fix and route that leads there ends with it.
+  Proposal follow_up{};
 
   // These are set only for Request::wants_proposals.
 

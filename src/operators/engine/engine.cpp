@@ -186,6 +186,7 @@ Answer judged_answer(InputSet inputs, Request request, std::string_view usage_co
   const Planner planner = [&](const Query& query) {
     return judged_question(query.inputs, query.request, usage_code, simulate);
   };
+  request.budget = std::make_shared<WorkBudget>();
   const Query query{std::move(inputs), std::move(request)};
 
   const plan::Plan* saved = query.request.saved;

@@ -23,6 +23,7 @@
 #include "operators/engine/edit.hpp"
 #include "operators/engine/goal.hpp"
 #include "operators/engine/health.hpp"
+#include "operators/engine/work_budget.hpp"
 #include "operators/input/sources.hpp"
 #include "operators/judge/waves.hpp"
 #include "operators/plan/mode.hpp"
@@ -32,6 +33,7 @@
 #include <any>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -101,11 +103,14 @@ struct Request {
   bool wants_state = false;                  ///< only for an edit or a goal
   std::optional<std::int64_t> stop_after{};  ///< the step after which that state is taken
   bool wants_stages = false;                 ///< the manifests to apply
-  /// The engine only wants the verdict, and the next state if the edit is accepted.
+  /// The engine only wants the verdict. If the edit is accepted and has a follow-up, it also wants
+  /// the next state.
   bool is_trial = false;
   bool wants_proposals = true;
   std::vector<std::any> effects{};  ///< of the fixes that a trial applies; see Proposal
-  bool shows_values = false;        ///< the changes of the plan keep their free text
+  /// judged_answer() renews it, and all trials of that question share it.
+  std::shared_ptr<WorkBudget> budget = std::make_shared<WorkBudget>();
+  bool shows_values = false;  ///< the changes of the plan keep their free text
   Comparison comparison{};
   /// The question was asked before, so an added object may exist and a drained node may be empty.
   bool may_have_begun = false;
@@ -122,6 +127,12 @@ struct Request {
   /// Whether nobody needs more than the plan itself.
   [[nodiscard]] bool discards(const plan::Plan& plan) const {
     return is_trial && report::is_rejected(plan);
+  }
+
+  /// Each other placement of the pods costs a plan. All that it can add is an open check, which
+  /// does not change the verdict of a trial that already needs review.
+  [[nodiscard]] bool needs_placements(const plan::Plan& plan) const {
+    return !is_trial || report::shown_level(report::review_of(plan)) < report::Level::Unchecked;
   }
 
   template <class... Kinds>

@@ -104,6 +104,7 @@ struct FixSearch {
 
     const bool has_accepted = std::ranges::any_of(tried, is_accepted);
     return filtered(tried, [&](const TriedFix& fix) {
+      if (fix.is_to_blame) return false;
       return is_accepted(fix) || !has_accepted ||
              (fix.level < Level::Blocked && !fix.proposal.yields_to);
     });
@@ -134,6 +135,13 @@ struct FixSearch {
     if (const report::Check* flaw = flaw_of(review, without)) {
       fix.flaw = flaw->moment.empty() ? flaw->text : flaw->moment;
       fix.flaw_code = flaw->cause;
+    }
+    if (review.level >= Level::Unsafe) {
+      fix.is_to_blame = std::ranges::any_of(review.by_cause, [&](const report::Check& check) {
+        return report::check_level(check) >= Level::Unsafe && !check.is_preexisting &&
+               !check.is_worsened &&
+               !contains(without.by_cause, check.cause, &report::Check::cause);
+      });
     }
     if (review.level >= Level::Unsafe || !fix.flaw.empty()) fix.level = review.level;
     return fix;
@@ -183,6 +191,11 @@ struct FixSearch {
 plan::Remedy remedy_of(const TriedFix& fix) {
   const Proposal& proposal = fix.proposal;
   plan::Remedy remedy{proposal.text, proposal.set, proposal.commands};
+  if (is_accepted(fix) && !fix.response->edit.follow_up.set.empty()) {
+    const Proposal& follow_up = fix.response->edit.follow_up;
+    remedy.text += fmt::format("; afterwards, {} ({})", follow_up.text,
+                               stage_options({.sets = follow_up.set}));
+  }
   if (!proposal.cost.empty()) remedy.text += "; cost: " + proposal.cost;
 
   if (fix.level == Level::Blocked) {
@@ -212,7 +225,10 @@ void prove_spread_rules(const Query& query, const Planner& planner, Response& re
                .with_edit({query.inputs.desired, assignments, query.request.peer_sets});
   }
 
-  const Answer tried = planner(edit.as_trial().with_fix({.set = advice.rules}));
+  // A trial might omit the other placements, which are the question here.
+  edit = edit.as_trial().with_fix({.set = advice.rules});
+  edit.request.is_trial = false;
+  const Answer tried = planner(edit);
   if (!tried || report::is_rejected(tried->plan.value()) ||
       contains(tried->plan->warnings, warning->code, &plan::Warning::code))
     return;

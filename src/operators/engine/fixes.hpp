@@ -20,10 +20,13 @@ struct TriedFix {
   report::Level level = report::Level::Safe;
   std::string flaw{};  ///< the clause of that failure
   std::string flaw_code{};
+  /// Its plan is rejected for a cause that neither the cluster nor the edit shows without it.
+  bool is_to_blame = false;
 };
 
-/// Lists the fixes of each block, the accepted ones first. A rule that spreads the pods is added to
-/// its warning only if it settles the scheduler's choice.
+/// Lists the fixes of each block, the accepted ones first. One that is rejected is listed only if
+/// another problem of the edit or of the cluster is the cause. A rule that spreads the pods is
+/// added to its warning only if it settles the scheduler's choice.
 ///
 /// Returns what the least harmful fix loses, among those without a flaw.
 std::optional<plan::Loss> add_fixes(const Query& query, const Planner& planner, Response& response);

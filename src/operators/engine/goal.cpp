@@ -80,8 +80,9 @@ plan::Blocked goal_block(const char* code, std::string text, std::string fix) {
 
 class GoalSearch {
  public:
-  GoalSearch(const Goal& goal, const GoalSpace& space, const kube::Machine& model)
-      : goal_(goal), space_(space), model_(model) {
+  GoalSearch(const Goal& goal, const GoalSpace& space, const kube::Machine& model,
+             engine::WorkBudget* budget)
+      : goal_(goal), space_(space), model_(model), budget_(budget) {
     const GoalTrial unedited = space.simulate({}, {}, 0);
     start_ = unedited.components;
     if (!start_.empty()) passed_.push_back({{}, {}, start_, 0, unedited.other_placements});
@@ -102,10 +103,11 @@ class GoalSearch {
     for (auto& zone : nodes) zone.second = ample_pods(goal_, std::ssize(space_.data_nodes));
     if (const auto found = search(nodes))
       return answer(*found, fewest_nodes(*found, nodes), found->set);
-    return unreached(
-        "no edit was found that reaches the goal without a danger, even with more nodes" +
-            obstacle(),
-        "try edits of your own with --set; " + space_.limits);
+    const char* extent =
+        budget_->has_refused() ? " within the limit of the search" : ", even with more nodes";
+    return unreached(fmt::format("no edit was found that reaches the goal without a danger{}{}",
+                                 extent, obstacle()),
+                     "try edits of your own with --set; " + space_.limits);
   }
 
   /// What the desired state lacks of the saved settings and nodes. None if it misses the goal even
@@ -213,6 +215,10 @@ class GoalSearch {
     if (const Passed* passed = find_passed(choice, added))
       return reaches_goal(passed->components, count) ? Rating{passed->cost} : Rating();
 
+    if (budget_ != nullptr) {
+      if (!budget_->allows_trial()) return {};
+      budget_->charge(space_.data_nodes.size(), static_cast<std::size_t>(choice.pods));
+    }
     const GoalTrial trial = space_.simulate(choice, added, 0);
     if (trial.components.empty()) {
       if (!rejected_ && !trial.lacks_nodes) rejected_ = trial.plan;
@@ -405,6 +411,7 @@ class GoalSearch {
   const Goal& goal_;
   const GoalSpace& space_;
   const kube::Machine& model_;
+  engine::WorkBudget* budget_;     ///< null if a saved edit is only confirmed
   std::vector<Resilience> start_;  ///< without an edit; empty if the operator is blocked then
   std::function<plan::Plan()> rejected_;
   bool loses_zone_ = false;  ///< after a tried edit that has enough space
@@ -581,9 +588,10 @@ void GoalAnswer::add_to(plan::Plan& plan) const {
   plan.headline = goal_headline(*this, plan);
 }
 
-Result<GoalAnswer> search_goal(const Goal& goal, const GoalSpace& space) {
+Result<GoalAnswer> search_goal(const Goal& goal, const GoalSpace& space,
+                               engine::WorkBudget& budget) {
   return model_node(goal, space).transform([&](const kube::Machine* model) {
-    return GoalSearch(goal, space, *model).run();
+    return GoalSearch(goal, space, *model, &budget).run();
   });
 }
 
@@ -600,7 +608,8 @@ GoalAnswer confirm_goal(const Goal& goal, const GoalSpace& space, const plan::Pl
   const kube::NodesByZone nodes = saved_nodes(edit);
   std::optional<GoalAnswer> today;
   if (model)
-    today = GoalSearch(goal, space, **model).confirm(saved_settings(edit), nodes, edit.set);
+    today =
+        GoalSearch(goal, space, **model, nullptr).confirm(saved_settings(edit), nodes, edit.set);
 
   const bool is_known = goal.survives_zone || goal.hosts > 0 || goal.growth > 0;
   if (is_known && today) return *today;

@@ -31,6 +31,7 @@
 #include "core/result.hpp"
 #include "kube/new_nodes.hpp"
 #include "kube/scheduler.hpp"
+#include "operators/engine/work_budget.hpp"
 #include "operators/judge/resilience.hpp"
 
 namespace ballast::operators {
@@ -114,8 +115,10 @@ struct GoalAnswer {
   void add_to(plan::Plan& plan) const;
 };
 
-/// Fails if the inputs do not show whether a goal is reached.
-Result<GoalAnswer> search_goal(const Goal& goal, const GoalSpace& space);
+/// Fails if the inputs do not show whether a goal is reached. If the budget ends, the answer is the
+/// best edit so far.
+Result<GoalAnswer> search_goal(const Goal& goal, const GoalSpace& space,
+                               engine::WorkBudget& budget);
 
 /// What the edit of a saved plan still needs to reach the goal. The space must start from that
 /// edit. A finding stays unless the inputs show that it is settled. Earlier releases did not record

@@ -53,17 +53,41 @@ void record_manifests(const Query& query, Response& stage) {
                                          : Value(manifest_digest(query.inputs.desired)));
 }
 
+/// Rejects every question once the budget is spent, so each search ends with what it has found.
+Planner budgeted(const Planner& planner) {
+  return [&planner](const Query& trial) -> Answer {
+    WorkBudget& budget = *trial.request.budget;
+    if (!budget.allows_trial()) return rejection({kAdviceLimit, "-", "the budget is spent"});
+
+    Answer answer = planner(trial);
+    if (!answer || !answer->plan) return answer;
+    const plan::Plan& plan = *answer->plan;
+    budget.charge(plan.pods.size(), plan.steps.size());
+    // To write a state and to read it again costs about as much as two plans.
+    if (answer->state) budget.charge(plan.pods.size(), plan.pods.size());
+    return answer;
+  };
+}
+
 /// Tries the fixes of the response, and returns the stages of its route if it has found one.
 std::vector<PlannedStage> add_fixes_and_route(const Query& query, const Planner& planner,
                                               Response& response) {
   if (!response.plan) return {};
-  const std::optional<plan::Loss> least_loss = add_fixes(query, planner, response);
-  if (!query.request.asks<Edit>() || query.request.saved != nullptr) return {};
+  const Planner trials = budgeted(planner);
+  const std::optional<plan::Loss> least_loss = add_fixes(query, trials, response);
 
-  std::erase_if(response.edit.proposals, [&](const Proposal& proposal) {
-    return !proposal.has_stages() || (least_loss && least_loss <= proposal.yields_to);
-  });
-  return add_route(query, planner, response, least_loss.has_value());
+  std::vector<PlannedStage> route;
+  if (query.request.asks<Edit>() && query.request.saved == nullptr) {
+    std::erase_if(response.edit.proposals, [&](const Proposal& proposal) {
+      return !proposal.has_stages() || (least_loss && least_loss <= proposal.yields_to);
+    });
+    route = add_route(query, trials, response, least_loss.has_value());
+  }
+
+  if (query.request.budget->has_refused())
+    response.plan->notes.push_back(
+        {kAdviceLimit, "the search for advice reached its limit, so better advice may exist"});
+  return route;
 }
 
 /// The stages of a route as a choice for --stages. `plan` is that of the user's edit.

@@ -20,12 +20,6 @@
 namespace ballast::engine {
 namespace {
 
-/// A plan counts once, and so does writing and reading a state.
-std::ptrdiff_t trial_budget(const plan::Plan& rejected) {
-  constexpr std::ptrdiff_t kPodTrials = 3000;
-  return std::clamp<std::ptrdiff_t>(kPodTrials / (std::ssize(rejected.pods) + 1), 16, 64);
-}
-
 struct RouteLeg {
   StageEdit edit;
   std::string text;
@@ -37,6 +31,16 @@ struct FoundRoute {
   std::vector<RouteLeg> legs;
   std::vector<std::string> ends{};
 };
+
+/// `stage` is the plan of the edit together with its fix, which may be empty.
+RouteLeg leg_of(StageEdit edit, std::string text, TriedFix stage) {
+  Response& response = *stage.response;
+  append_all(edit.sets, stage.proposal.set);
+  const report::Level level = report::review_of(response.plan.value()).level;
+  return {std::move(edit), std::move(text), level,
+          std::make_shared<const PlannedStage>(PlannedStage{
+              std::move(*response.plan), std::move(response.edit), std::move(stage.proposal)})};
+}
 
 /// The stages that may follow `done`, the most promising first.
 std::vector<PartSet> next_stages(const Division& division, PartSet done, bool tries_all_orders) {
@@ -148,8 +152,7 @@ class RouteSearch {
         rejected_(rejected),
         review_(review),
         is_rejected_(review.level >= report::Level::Unsafe),
-        has_fix_(has_fix),
-        budget_(trial_budget(rejected.plan.value())) {}
+        has_fix_(has_fix) {}
 
   std::optional<FoundRoute> run() {
     for (const Division& division : divisions_of(start_.request, rejected_)) {
@@ -189,10 +192,9 @@ class RouteSearch {
 
     std::optional<PartSet> blocked;
     for (const PartSet next : stages) {
-      if (budget_ <= 0) return std::nullopt;
       if (reached_.contains(node.done | next)) continue;
       const Query query = query_of(division, node, next);
-      Answer answer = counted_planner()(query);
+      Answer answer = planner_(query);
       if (!answer) continue;
       if (!blocked && !answer->plan.value().blocked.empty()) blocked = next;
       TriedFix stage{{}, std::make_shared<Response>(std::move(*answer))};
@@ -200,13 +202,12 @@ class RouteSearch {
     }
 
     // One stage with a fix is no route. The plan lists it among its fixes.
-    if (!blocked || budget_ <= 0 || *blocked == division.all() || !may_use_fixes(division))
-      return std::nullopt;
+    if (!blocked || *blocked == division.all() || !may_use_fixes(division)) return std::nullopt;
     // With more nodes, the edit itself would fit. Only a proposed stage can need them.
     const auto admits = [&](const Proposal& proposal) {
       return is_harmless(proposal) && (proposal.new_nodes.count == 0 || division.has_proposals);
     };
-    auto fix = prerequisite_of(query_of(division, node, *blocked), counted_planner(), admits);
+    auto fix = prerequisite_of(query_of(division, node, *blocked), planner_, admits);
     return fix ? search_after(division, node, *blocked, std::move(*fix)) : std::nullopt;
   }
 
@@ -214,35 +215,37 @@ class RouteSearch {
   std::optional<FoundRoute> search_after(const Division& division, const Node& node, PartSet next,
                                          TriedFix stage) {
     Response& response = *stage.response;
-    const report::Review review = report::review_of(response.plan.value());
-    if (!is_acceptable(division, *response.plan, review)) return std::nullopt;
+    if (!is_acceptable(division, response.plan.value())) return std::nullopt;
 
     Node child{node.done | next, query_of(division, node, next), node.legs};
-    if (child.done != division.all()) {
-      --budget_;
+    if (response.state) {
+      // The search seldom returns to a state, and each one takes as much memory as the inputs.
+      std::ranges::for_each(node.query.inputs.kube, &operators::Source::release_documents);
       child.query = child.query.with_fix(stage.proposal).after(response);
-      reached_.insert(child.done);
+      response.state.reset();
     }
-    StageEdit edit = division.stage(node.done, next);
-    append_all(edit.sets, stage.proposal.set);
+    if (child.done != division.all()) reached_.insert(child.done);
     std::string text = stage_text(division, next, stage.proposal, response.edit);
     child.legs.push_back(
-        {std::move(edit), std::move(text), review.level,
-         std::make_shared<const PlannedStage>(PlannedStage{
-             std::move(*response.plan), std::move(response.edit), std::move(stage.proposal)})});
+        leg_of(division.stage(node.done, next), std::move(text), std::move(stage)));
     return search(division, child);
+  }
+
+  /// Adds the follow-up of the last stage. Returns false if that is not acceptable.
+  bool add_follow_up(const Division& division, const Query& end, std::vector<RouteLeg>& legs) {
+    const Proposal& follow_up = legs.back().stage->edit.follow_up;
+    if (follow_up.set.empty()) return true;
+
+    Answer answer = planner_(end.as_trial().with_fix(follow_up));
+    if (!answer || !is_acceptable(division, answer->plan.value())) return false;
+    legs.push_back(
+        leg_of({}, follow_up.text, {follow_up, std::make_shared<Response>(std::move(*answer))}));
+    return true;
   }
 
   static Query query_of(const Division& division, const Node& node, PartSet next) {
     const bool is_last = (node.done | next) == division.all();
     return node.query.with_edit(division.stage(node.done, next)).as_trial(!is_last);
-  }
-
-  Planner counted_planner() {
-    return [this](const Query& query) {
-      --budget_;
-      return planner_(query);
-    };
   }
 
   /// A route may add assignments or nodes, but it overrules nothing that the user has chosen.
@@ -263,8 +266,8 @@ class RouteSearch {
 
   /// A stage must be better than the edit. It must not pass because the operator skips it, or
   /// because it merely inherits a failure that an earlier stage has caused.
-  [[nodiscard]] bool is_acceptable(const Division& division, const plan::Plan& stage,
-                                   const report::Review& review) const {
+  [[nodiscard]] bool is_acceptable(const Division& division, const plan::Plan& stage) const {
+    const report::Review review = report::review_of(stage);
     const bool may_need_review = is_rejected_ || !division.avoids.empty();
     const auto is_new_failure = [&](const report::Check& check) {
       const bool counts =
@@ -279,8 +282,7 @@ class RouteSearch {
            !contains(stage.assumptions, division.avoids, &CodedText::code);
   }
 
-  [[nodiscard]] std::optional<FoundRoute> finished(const Division& division,
-                                                   const Node& end) const {
+  std::optional<FoundRoute> finished(const Division& division, const Node& end) {
     // An edit can have no parts, if the cluster is blocked without it.
     if (end.legs.empty()) return std::nullopt;
 
@@ -290,6 +292,10 @@ class RouteSearch {
       const Proposal& fix = leg.stage->prerequisite;
       if (!fix.set.empty()) route.ends.push_back("it includes a fix (" + fix.text + ")");
     }
+
+    if (!add_follow_up(division, end.query, route.legs)) return std::nullopt;
+    if (route.ends.empty() && route.legs.size() > end.legs.size())
+      route.ends.emplace_back("it has one more stage");
     return route;
   }
 
@@ -313,7 +319,6 @@ class RouteSearch {
   const report::Review& review_;
   bool is_rejected_;
   bool has_fix_;
-  std::ptrdiff_t budget_;
   std::set<PartSet> reached_;
 };
 

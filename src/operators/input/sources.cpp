@@ -58,6 +58,12 @@ const Source::Documents& Source::documents() const {
   return *content_->rejection;
 }
 
+void Source::release_documents() const {
+  if (!text() || text()->empty()) return;
+  content_->manifests.reset();
+  content_->repeated_keys.clear();
+}
+
 Source Source::with_only(std::initializer_list<std::string_view> kinds) const {
   if (!documents()) return *this;
 

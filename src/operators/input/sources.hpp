@@ -51,6 +51,10 @@ class Source {
   /// A source of the same name with only some of the documents.
   [[nodiscard]] Source with_documents(const std::function<bool(const doc::Tree&)>& is_kept) const;
 
+  /// Frees the documents of all copies, if the text can give them again. No reference to them may
+  /// be in use.
+  void release_documents() const;
+
   friend bool operator==(const Source& a, const Source& b) { return a.content_ == b.content_; }
 
   Provenance provenance;

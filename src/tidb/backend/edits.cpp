@@ -106,8 +106,7 @@ void EditList::classify(const Field& field, const std::string& path) {
   if (!field.hazard.empty()) {
     add(Edit::Kind::Unsafe, "U-FIELD-CHANGE", path,
         fmt::format("changing {} breaks the cluster: {}", path, field.hazard))
-        .workaround = fmt::format(
-        "{}create a new cluster with this setting and migrate the data to it", field.procedure);
+        .workaround = "create a new cluster with this setting and migrate the data to it";
   }
   if (field.effect == Effect::InPlace) in_place(path, field.note);
   if (field.effect == Effect::Ignored) ignored(path, field.note);
@@ -253,6 +252,7 @@ class VolumeEdits {
   VolumeEdits(const ComponentRow& row, bool replaces, EditList& edits)
       : is_microservice_(!row.list_key.empty()),
         is_tiflash_(row.component == Component::Tiflash),
+        is_store_(row.is_store()),
         replaces_(replaces),
         edits_(edits) {}
 
@@ -265,11 +265,9 @@ class VolumeEdits {
                          path, is_added ? "added" : "removed",
                          is_added ? "it reports an error and stops updating the component"
                                   : "the pods restart without the data on that volume"))
-        .workaround = fmt::format(
-        "add a heterogeneous TidbCluster that has the new volumes, then scale this one to 0{}",
-        is_added && is_tiflash_ ? "; or apply the edit and delete the StatefulSet, which stops "
-                                  "TiFlash until it is recreated"
-                                : "");
+        .workaround = is_store_ ? ""
+                                : "add a heterogeneous TidbCluster that has the new volumes, then "
+                                  "scale this one to 0";
   }
 
   void compare(const VolumeSpec& before, const VolumeSpec& after) {
@@ -311,6 +309,7 @@ class VolumeEdits {
 
   bool is_microservice_;
   bool is_tiflash_;
+  bool is_store_;  ///< it gets a route to a new set
   bool replaces_;
   EditList& edits_;
 };

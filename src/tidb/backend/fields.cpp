@@ -102,15 +102,11 @@ constexpr auto kTidbClusterFields = std::to_array<Field>({
     {.name = "tlsCluster", .effect = Effect::Restart, .keys = "enableDiscoveryMTLS enabled",
      .hazard = "the operator cannot switch TLS on a running cluster: restarted pods cannot reach "
                "the others, and the operator loses its connection to PD",
-     .condition = Condition::Derived,
-     .procedure = "to enable TLS with downtime, scale PD to 1, apply the edit, and set its peer URL "
-                  "to https with etcdctl member update; or "},
+     .condition = Condition::Derived},
     {.name = "acrossK8s", .effect = Effect::Config, .fallback = "false", .hazard = kRenamesMembers,
      .condition = Condition::Derived},
     {.name = "clusterDomain", .effect = Effect::Config, .hazard = kRenamesMembers,
-     .condition = Condition::Derived,
-     .procedure = "to set the first domain (experimental), apply the edit and then update the peer "
-                  "URL of each PD member; or "},
+     .condition = Condition::Derived},
     {.name = "cluster", .effect = Effect::Unplanned, .keys = "clusterDomain name namespace",
      .note = "it changes which PD cluster the pods join",
      .hazard = "the pods would try to join another PD cluster with their existing data"},

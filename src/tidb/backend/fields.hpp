@@ -81,8 +81,6 @@ struct Field {
   Condition condition = Condition::Always;
   /// If not null, this replaces `components`: the field belongs to the rows for which it is true.
   bool (*is_for)(const ComponentRow&) = nullptr;
-  /// How the operator's manual gets around the hazard, as the start of a sentence.
-  std::string_view procedure = {};
 };
 
 /// The mapping that a field belongs to.

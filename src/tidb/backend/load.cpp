@@ -476,7 +476,7 @@ class Loader {
         if (result_.desired.find(c, set.name) != nullptr ||
             !contains(desired_.objects, owner, object_name_of))
           continue;
-        result_.desired.of(c).push_back(set);
+        result_.desired.of(c).emplace_back(set).is_dropped = true;
         const std::string path = fmt::format("{}.spec.{}", owner, name_of(c));
         const LiveSet* live = result_.live.find(c, set.name);
         if (set.replicas == 0 && (live == nullptr || live->pods.empty())) {

@@ -309,22 +309,25 @@ void rollout_remedies(Candidates& into, const Input& input, const Line& block) {
 
 namespace {
 
-/// The smallest set beside the others that lets the scale-in through; as many pods as there are,
-/// where none does.
+/// A set beside the others, from the smallest that lets the scale-in through to one that replaces
+/// all pods.
 void more_stores(Candidates& into, const BlockedSet& at) {
   if (at.live == nullptr) return;
+  std::size_t count = 0;
   for (std::int64_t n = 1; n <= at.live->replicas; ++n) {
     const SetSpec beside = set_beside(at.input, at.spec != nullptr ? *at.spec : at.live->spec, n);
     const auto apply = [beside](Input& tried) {
       tried.desired.of(beside.component).push_back(beside);
     };
-    if (n < at.live->replicas && !block_after(at.input, apply).empty()) continue;
+    // The operator's steps alone are much cheaper than the engine's trial.
+    if (count == 0 && n < at.live->replicas && !block_after(at.input, apply).empty()) continue;
     into.add_edit_or(fmt::format("first add {} in a new {}, {}", counted(n, "store"),
                                  new_set_noun(at.input.desired), beside.name),
                      {Loss::Effort, "additional pods and volumes"},
                      set_first_extra(at.input, beside), apply);
-    return;
+    ++count;
   }
+  into.join_last(count);
 }
 
 /// PD gives its default rule the same count.

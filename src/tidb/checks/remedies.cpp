@@ -51,6 +51,7 @@ std::string name_beside(const ClusterSpec& spec, Component component, const std:
 std::vector<engine::Proposal> fixes_for(const Input& input, const Line& block) {
   Candidates candidates;
   store_remedies(candidates, input, block);
+  tiflash_remedies(candidates, input, block);
   member_remedies(candidates, input, block);
   rollout_remedies(candidates, input, block);
   capacity_remedies(candidates, input, block);
@@ -74,6 +75,14 @@ void Candidates::add_edit_or(std::string text, Price price, engine::Assignments 
                              FixEffect effect) {
   add_edit(std::move(text), std::move(price), std::move(set));
   if (list_.back().set.empty()) list_.back().effect = std::move(effect);
+}
+
+void Candidates::join_last(std::size_t count) {
+  if (count < 2) return;
+  const auto weakest = list_.end() - static_cast<std::ptrdiff_t>(count);
+  weakest->stronger.assign(std::make_move_iterator(weakest + 1),
+                           std::make_move_iterator(list_.end()));
+  list_.erase(weakest + 1, list_.end());
 }
 
 Component component_of(const Line& block) { return block.component.value_or(Component{}); }
@@ -196,9 +205,14 @@ void add_old_replicas(Candidates& into, const Input& input, const Line& block) {
   const bool by_copies = block.code.ends_with("-TIKV-MAXREPLICAS") && up > input.max_replicas;
   if (by_copies) replicas = std::max(at.spec->replicas + 1, replicas - (up - input.max_replicas));
   if (replicas == 0) return;  // nothing is no way out
-  into.add_edit("stay at " + counted(replicas, "pod"),
-                {Loss::Wish, "the desired replica count is not reached"},
-                {at.assignment("replicas", replicas)});
+
+  // The operator's own minimum can still cost a zone, or overfill the stores that stay.
+  const std::int64_t most = std::max(replicas, *old);
+  for (std::int64_t n = replicas; n <= most; ++n)
+    into.add_edit("stay at " + counted(n, "pod"),
+                  {Loss::Wish, "the desired replica count is not reached"},
+                  {at.assignment("replicas", n)});
+  into.join_last(static_cast<std::size_t>(most - replicas + 1));
 }
 
 namespace {

@@ -48,6 +48,8 @@ class Candidates {
                   FixEffect effect);
   /// An edit that --set can express only for some inputs. `effect` stands in if `set` is empty.
   void add_edit_or(std::string text, Price price, engine::Assignments set, FixEffect effect);
+  /// Makes the last `count` candidates one fix with ever larger numbers; see Proposal::stronger.
+  void join_last(std::size_t count);
   std::vector<engine::Proposal> take() { return std::move(list_); }
 
  private:
@@ -85,6 +87,7 @@ void add_old_replicas(Candidates& into, const Input& input, const Line& block);
 
 // One function a group of rows of the table.
 void store_remedies(Candidates& into, const Input& input, const Line& block);
+void tiflash_remedies(Candidates& into, const Input& input, const Line& block);
 void member_remedies(Candidates& into, const Input& input, const Line& block);
 void rollout_remedies(Candidates& into, const Input& input, const Line& block);
 void capacity_remedies(Candidates& into, const Input& input, const Line& block);

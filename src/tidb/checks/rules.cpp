@@ -17,6 +17,7 @@
 #include "core/notations.hpp"
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "kube/volume_binder.hpp"
 #include "tidb/backend/canonical.hpp"
 #include "tidb/backend/fields.hpp"
@@ -165,7 +166,7 @@ void binlog_without_pump(const SetEdit& edit, RuleFindings& found) {
   new_conflict<writes_binlog_without_pump, Component::Tidb>(edit, conflict);
   if (!conflict.list.empty())
     found.add_possible(parse_version(version_in(edit.spec)) < parse_version("v8.4.0"),
-                       conflict.list.front().text);
+                       fmt::format("{}. {}", conflict.list.front().text, kPumpRemoval));
 }
 
 /// A cache that does not fit may neither grow nor get less memory.
@@ -224,17 +225,35 @@ bool has_invalid_port_name(const SetSettings& settings) {
 
 // Edits that the operator rolls out, but after which a pod may not come back.
 
-/// The operators derive these names from that of the set's own TidbCluster or group.
-std::vector<std::string> tls_secrets_of(const ClusterSpec& cluster, const SetSpec& spec) {
+/// The name of the set's own TidbCluster or group, from which the operators derive other names.
+const std::string& owner_name(const ClusterSpec& cluster, const SetSpec& spec) {
   const bool has_own_name =
       spec.group || (cluster.form == Form::Hetero && spec.name != kDefaultSet);
-  const std::string& owner = has_own_name ? spec.name : cluster.name;
+  return has_own_name ? spec.name : cluster.name;
+}
+
+std::vector<std::string> tls_secrets_of(const ClusterSpec& cluster, const SetSpec& spec) {
+  const std::string& owner = owner_name(cluster, spec);
   const bool shares_pd_secret = !spec.group && row_of(spec.component).is_microservice();
 
   // The operator itself reaches PD and the stores with the client's certificate.
   return {
       fmt::format("{}-{}-cluster-secret", owner, shares_pd_secret ? "pd" : name_of(spec.component)),
       (spec.group ? cluster.name : owner) + "-cluster-client-secret"};
+}
+
+/// Each Secret has a certificate of its own, whose files are named after it.
+void assume_tls_secrets(const Input& input, const std::vector<std::string>& names,
+                        std::string_view otherwise, RuleFindings& found) {
+  const auto command_for = [&](const std::string& name) {
+    return kubectl(input, fmt::format("create secret generic {0} --from-file=tls.crt={0}.crt "
+                                      "--from-file=tls.key={0}.key --from-file=ca.crt",
+                                      shell_word(name)));
+  };
+  found.add(fmt::format("you have created the {} {}; otherwise {}. To create {},{}{}",
+                        of_count(names.size(), "Secret", "Secrets"), listed(names, 12), otherwise,
+                        of_count(names.size(), "it", "them"), kCommandMark,
+                        joined(names, "; ", command_for)));
 }
 
 /// Names the Secrets of all new sets at the first one, except those that a running set needs too.
@@ -256,17 +275,17 @@ void new_cluster_secrets(const SetEdit& edit, RuleFindings& found) {
   for (const LiveSet& set : all_sets(live)) {
     for (const std::string& name : tls_secrets_of(edit.cluster, set.spec)) std::erase(names, name);
   }
-  if (names.empty()) return;
-  found.add(fmt::format("you have created the {} {}; otherwise the new pods do not start or join",
-                        of_count(names.size(), "Secret", "Secrets"), listed(names, 12)));
+  if (!names.empty())
+    assume_tls_secrets(edit.input, names, "the new pods do not start or join", found);
 }
 
 void new_secrets(const SetEdit& edit, RuleFindings& found) {
   if (edit.has_step(Action::CreateStatefulSet)) new_cluster_secrets(edit, found);
-  if (!std::ranges::all_of(edit.written("*tidb.tlsClient.enabled"), &Value::is_null))
-    found.add(
-        "you have created the server and client Secrets of TiDB; otherwise the first restarted pod "
-        "does not start");
+  if (std::ranges::all_of(edit.written("*tidb.tlsClient.enabled"), &Value::is_null)) return;
+
+  const std::string prefix = owner_name(edit.cluster, edit.spec) + "-tidb-";
+  assume_tls_secrets(edit.input, {prefix + "server-secret", prefix + "client-secret"},
+                     "the first restarted pod does not start", found);
 }
 
 void new_mounted_object(const SetEdit& edit, RuleFindings& found) {
@@ -434,23 +453,33 @@ struct MissingVersions {
   std::string_view first;
   std::string_view end;
   std::string_view reason;
+  std::string_view advice{};
 };
 
 constexpr auto kMissingVersions = std::to_array<MissingVersions>({
-    {Component::Pump, "v8.4.0", "v99.0.0", "TiDB Binlog was removed in v8.4.0"},
+    {Component::Pump, "v8.4.0", "v99.0.0", "TiDB Binlog was removed in v8.4.0", kPumpRemoval},
     {Component::Tiproxy, "v4.0.0", "v99.0.0", "TiProxy has its own version numbers"},
     {Component::Tso, "v0.0.0", "v8.0.0", "PD microservices need v8.0.0"},
     {Component::Scheduling, "v0.0.0", "v8.0.0", "PD microservices need v8.0.0"},
 });
+
+/// Null if the component exists in that version.
+const MissingVersions* missing_in(Component component, const std::string& text) {
+  const auto version = parse_version(text);
+  const auto* row = find_by(kMissingVersions, component, &MissingVersions::component);
+  const bool is_missing =
+      row != nullptr && parse_version(row->first) <= version && version < parse_version(row->end);
+  return is_missing ? row : nullptr;
+}
 
 void missing_version(const SetEdit& edit, RuleFindings& found) {
   const SetSpec& spec = edit.spec;
   const auto version = parse_version(spec.version);
   const auto running = edit.live == nullptr ? std::nullopt : parse_version(edit.live->spec.version);
   if (!version || version == running || spec.replicas == 0) return;
-  const auto* row = find_by(kMissingVersions, spec.component, &MissingVersions::component);
-  if (row != nullptr && parse_version(row->first) <= version && version < parse_version(row->end))
-    found.add(fmt::format("its pods cannot start with {}: {}", spec.version, row->reason));
+  if (const auto* row = missing_in(spec.component, spec.version))
+    found.add(fmt::format("its pods cannot start with {}: {}{}{}", spec.version, row->reason,
+                          row->advice.empty() ? "" : ". ", row->advice));
 }
 
 /// Whether both texts are versions, and the first is the older one.
@@ -508,10 +537,13 @@ void version_skew(const SetEdit& edit, RuleFindings& found) {
   const bool is_about_newer = kind != ReleaseGap::Kind::Joins && newer.before != newer.after;
   if (edit.spec.statefulset != (is_about_newer ? newer : older).statefulset) return;
   if (kind == ReleaseGap::Kind::OutOfOrder) {
-    // With several TidbClusters, the set that is behind may itself have to wait for another one.
-    const std::string advice = edit.cluster.form == Form::Hetero && !newer.before.empty()
-                                   ? upgrade_advice(edit.input.live, newer.after)
-                                   : fmt::format("Upgrade {} first", older.statefulset);
+    std::string advice = fmt::format("Upgrade {} first", older.statefulset);
+    if (const auto* row = missing_in(older.component, newer.after); row && !row->advice.empty()) {
+      advice = row->advice;
+    } else if (edit.cluster.form == Form::Hetero && !newer.before.empty()) {
+      // With several TidbClusters, the set that is behind may itself have to wait for another one.
+      advice = upgrade_advice(edit.input.live, newer.after);
+    }
     return found.add(fmt::format("{} is newer than the {} of {}. {}", newer.after, older.after,
                                  older.statefulset, advice));
   }

@@ -109,7 +109,8 @@ engine::OrErrors<void> add_files(const LoadedCluster& cluster, const Input& inpu
     response.stages = std::move(*stages);
   }
 
-  if (!cluster.request.wants_state) return {};
+  const bool is_followed_up = cluster.request.is_trial && !response.edit.follow_up.set.empty();
+  if (!cluster.request.wants_state && !is_followed_up) return {};
   auto state = next_state(cluster.loaded, input, outcome, cluster.request.stop_after);
   if (!state) return std::unexpected(state.error());
   response.state = std::move(*state);
@@ -144,7 +145,8 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*
   if (cluster.request.discards(planned->plan))
     return engine::Response{.plan = std::move(planned->plan), .edit = std::move(facts)};
 
-  facts.spread = judge_placements(placements_of(input, outcome), planned->plan);
+  if (cluster.request.needs_placements(planned->plan))
+    facts.spread = judge_placements(placements_of(input, outcome), planned->plan);
 
   engine::Response response{
       .details = {

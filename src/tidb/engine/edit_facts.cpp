@@ -143,6 +143,8 @@ engine::EditFacts edit_facts(const LoadedCluster& cluster, const Input& input,
                                      std::ranges::count_if(input.live.stores, [](const Store& one) {
                                        return one.state != StoreState::Tombstone;
                                      });
+  if (plan::Remedy removal = empty_tikv_removal(input); !removal.set.empty())
+    facts.follow_up = {.text = std::move(removal.text), .set = std::move(removal.set)};
   if (!cluster.request.wants_proposals) return facts;
 
   for (const engine::EditedObject& object : facts.objects)

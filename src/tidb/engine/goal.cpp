@@ -390,8 +390,8 @@ engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal) {
   space.limits = "the search changes no placement rule, and no node selector of a running set";
 
   const plan::Plan* saved = cluster.request.saved;
-  const auto found =
-      saved != nullptr ? confirm_goal(goal, space, *saved) : search_goal(goal, space);
+  const auto found = saved != nullptr ? confirm_goal(goal, space, *saved)
+                                      : search_goal(goal, space, *cluster.request.budget);
   if (!found) return engine::rejection({"E015", "--goal", found.error().message});
 
   // The request of a saved plan has these assignments already.

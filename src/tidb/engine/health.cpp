@@ -18,6 +18,7 @@
 #include "tidb/checks/resilience.hpp"
 #include "tidb/engine/questions.hpp"
 #include "tidb/model/live.hpp"
+#include "tidb/simulation/moved_sets.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/scheduling.hpp"
 
@@ -412,6 +413,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& asked
        {&input.live.assumptions, &input.desired.remarks, &input.live.remarks}) {
     for (const Remark& one : *remarks) assumptions.push_back({one.code, one.text});
   }
+  if (const auto note = empty_tikv_note(input)) assumptions.push_back(*note);
   health.resilience = resilience_of(input);
   if (const std::string facts = add_assessment(input, zones, health.resilience, document);
       !facts.empty()) {

@@ -67,7 +67,11 @@ std::optional<SetMove> move_of(const SetSpec& set, const Input& input, const Pla
   const SetSpec* current = input.current ? input.current->find(set.component, set.name) : nullptr;
   const bool cannot_follow = current != nullptr && (current->storage_class != set.storage_class ||
                                                     set.storage_bytes < current->storage_bytes);
-  if (is_ignored || (lacks_nodes && cannot_follow)) return SetMove{&set, true};
+  const bool has_other_volumes =
+      row_of(set.component).is_store() && current != nullptr &&
+      contains(planned.plan.blocked, "U-VOLUME-LIST", &plan::Blocked::code) &&
+      current->claim_templates != set.claim_templates;
+  if (is_ignored || has_other_volumes || (lacks_nodes && cannot_follow)) return SetMove{&set, true};
 
   const bool is_tied = lacks_nodes && stops_here && !set.claim_templates.empty();
   if (!is_tied || !asks_for_other_nodes(input.live, *live, set)) return std::nullopt;

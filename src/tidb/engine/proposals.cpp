@@ -184,8 +184,7 @@ std::vector<engine::Proposal> proposals_for(const LoadedCluster& cluster, const 
                                             const Planned& planned,
                                             std::span<const engine::EditedObject> objects) {
   std::vector<engine::Proposal> proposals;
-  // A block that the review has added comes with its own fix.
-  if (const Line* block = planned.outcome.first_block(); block != nullptr && !planned.outcome.fix) {
+  if (const Line* block = planned.outcome.first_block()) {
     for (engine::Proposal& fix : fixes_for(input, *block))
       proposals.push_back(with_nodes_as_inputs(std::move(fix), input));
   }

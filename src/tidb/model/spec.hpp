@@ -117,7 +117,8 @@ struct SetSpec {
   std::int64_t evict_leader_s = 90'000;  // 1,500 min
   std::int64_t transfer_back_s = 400;
   bool suspended = false;
-  bool on_delete = false;  // updateStrategy OnDelete
+  bool is_dropped = false;  ///< v1: the spec no longer has its block, so the operator ignores it
+  bool on_delete = false;   // updateStrategy OnDelete
   Placement placement;
   std::vector<std::int64_t> slots;           // delete slots that hold for this set, ascending
   std::vector<std::string> claim_templates;  // "tikv", "tikv-v"

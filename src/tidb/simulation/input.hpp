@@ -53,6 +53,11 @@ std::string namespace_of(const Input& input);
 std::string kubectl(const Input& input, std::string_view rest);
 std::string pdctl(const Input& input, std::string_view rest);
 
+/// TiDB does not start while its binlog has no Pump, and the operator deletes no component.
+inline constexpr std::string_view kPumpRemoval =
+    "Remove Pump in three edits: set tidb.binlogEnabled to false, scale Pump to 0, and delete "
+    "spec.pump";
+
 /// The name under which PD knows the member that runs in this pod.
 std::string member_name(const Input& input, const std::string& pod);
 

@@ -153,30 +153,32 @@ void check_empty_set(const Input& input, const SetSpec& set, Outcome& outcome) {
 
 /// When a TiKV rollout ends, operator v1 waits for the pod with the lowest ordinal. Without pods,
 /// each later reconcile of the TidbCluster fails there (syncTiKVClusterStatus in v1.4.0 to v1.6.6).
+bool can_stall_operator(const Input& input, const SetSpec& tikv) {
+  const auto runs_beside = [&](const SetSpec& other) {
+    return other.name == tikv.name && other.replicas > 0;
+  };
+  return input.options.profile == Profile::V16 && adds_tidb_cluster(input.desired) &&
+         tikv.replicas == 0 && !tikv.is_dropped &&
+         std::ranges::any_of(all_sets(input.desired), runs_beside);
+}
+
 void block_empty_rollout(const Input& input, Outcome& outcome) {
   const auto stalls = [&](const Line& step) {
     if (step.action != Action::UpdateTemplate || step.component != Component::Tikv) return false;
     const SetSpec* set = input.desired.find(Component::Tikv, step.set);
-    const auto runs_beside = [&](const SetSpec& other) {
-      return other.name == step.set && other.replicas > 0;
-    };
-    return set != nullptr && set->replicas == 0 && !has_pods(input, *set) &&
-           std::ranges::any_of(all_sets(input.desired), runs_beside);
+    return set != nullptr && can_stall_operator(input, *set) && !has_pods(input, *set);
   };
   const auto step = std::ranges::find_if(outcome.steps, stalls);
   if (step == outcome.steps.end() || outcome.first_block() != nullptr) return;
 
-  const std::string path = step->set == kDefaultSet ? "tikv" : step->set + ".tikv";
   const Line at = make_step(Action::Blocked, {Component::Tikv, step->set}, "", "");
   Line block =
       blocked(at, "B-EMPTY-TIKV", "a TiKV StatefulSet needs a pod to finish a rollout",
               fmt::format("{} has none, so the operator stays in the phase Upgrade, and no "
                           "longer reconciles the later components of this TidbCluster",
                           step->object));
-  plan::Remedy remedy{
-      fmt::format("remove the empty block {} from the spec", path), {path + "=null"}, {}};
   block_at(outcome, static_cast<std::size_t>(step - outcome.steps.begin()) + 1, std::move(block),
-           std::move(remedy));
+           empty_tikv_removal(input));
 }
 
 void note_monitor_entries(const Input& input, Outcome& outcome) {
@@ -215,11 +217,32 @@ std::vector<const kube::DisruptionBudget*> uncovered_budgets(const Input& input,
   return budgets;
 }
 
+plan::Remedy empty_tikv_removal(const Input& input) {
+  const auto paths = filtered(
+      input.desired.of(Component::Tikv),
+      [&](const SetSpec& set) { return moving::can_stall_operator(input, set); },
+      [](const SetSpec& set) { return set.name == kDefaultSet ? "tikv" : set.name + ".tikv"; });
+  return {fmt::format("remove the empty {} {} from the spec",
+                      of_count(paths.size(), "block", "blocks"), listed(paths)),
+          mapped(paths, [](const std::string& path) { return path + "=null"; }),
+          {}};
+}
+
+std::optional<CodedText> empty_tikv_note(const Input& input) {
+  const plan::Remedy removal = empty_tikv_removal(input);
+  if (removal.set.empty()) return std::nullopt;
+  return CodedText{"N-EMPTY-TIKV",
+                   fmt::format("once its pods are gone, {} (--set {}). Otherwise the next change "
+                               "of its pod template stops the operator",
+                               removal.text, join(removal.set, " --set "))};
+}
+
 void check_moved_sets(const Input& input, Outcome& outcome) {
   using namespace moving;
   const Form form = input.desired.form;
-  if (input.options.profile == Profile::V16 && adds_tidb_cluster(input.desired))
-    block_empty_rollout(input, outcome);
+  block_empty_rollout(input, outcome);
+  if (const auto note = empty_tikv_note(input); note && outcome.first_block() == nullptr)
+    outcome.notes.push_back(*note);
   if (!input.live.exists || (form != Form::Hetero && form != Form::Groups)) return;
   note_monitor_entries(input, outcome);
 

@@ -6,6 +6,7 @@
 // no pod.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "kube/scheduling_state.hpp"
@@ -17,6 +18,11 @@ namespace ballast::tidb {
 /// the desired `set`. Empty if any budget covers `set`. They point into `input`.
 std::vector<const kube::DisruptionBudget*> uncovered_budgets(const Input& input,
                                                              const SetSpec& set);
+
+/// The edit that removes each `tikv` block without pods whose next rollout would stop the operator.
+/// It has no assignments if the desired state has no such block.
+plan::Remedy empty_tikv_removal(const Input& input);
+std::optional<CodedText> empty_tikv_note(const Input& input);
 
 /// Reports what a set that takes over stores or PD members lacks, and edits of the emptied set.
 void check_moved_sets(const Input& input, Outcome& outcome);

@@ -241,7 +241,7 @@ plan::Warning warning_of(const Edit& edit) {
 
 }  // namespace
 
-void block_at(Outcome& outcome, std::size_t index, Line block, plan::Remedy remedy) {
+void block_at(Outcome& outcome, std::size_t index, Line block, std::optional<plan::Remedy> remedy) {
   outcome.steps.resize(index);
   outcome.steps.push_back(std::move(block));
   for (plan::Warning& warning : outcome.warnings) {

@@ -36,7 +36,7 @@ void warn_not_planned(const Input& input, Outcome& outcome);
 // The parts of review() that have files of their own.
 
 /// Replaces the lines from `index` on with a block, and drops what was said about them.
-void block_at(Outcome& outcome, std::size_t index, Line block, plan::Remedy remedy);
+void block_at(Outcome& outcome, std::size_t index, Line block, std::optional<plan::Remedy> remedy);
 
 /// Adds what PD does with the replicas as stores are added and removed. A removal that cannot
 /// finish, whatever the sizes are, blocks the plan.

@@ -69,10 +69,13 @@ class StoreCheck {
       outcome_.warnings.push_back(danger_of(block, index));
       return false;
     }
-    plan::Remedy remedy{fmt::format("add a store that matches rule {}, or change the rule{}",
-                                    stuck.rule->name, slots_advice(input_, outcome_, changes_)),
-                        {},
-                        {pdctl(input_, "config placement-rules show")}};
+    // TiDB owns the rules for TiFlash, so their fix is an SQL statement; see tiflash_remedies().
+    std::optional<plan::Remedy> remedy;
+    if (stuck.rule->group != kTiflashRuleGroup)
+      remedy = {fmt::format("add a store that matches rule {}, or change the rule{}",
+                            stuck.rule->name, slots_advice(input_, outcome_, changes_)),
+                {},
+                {pdctl(input_, "config placement-rules show")}};
     block_at(outcome_, index, std::move(block), std::move(remedy));
     return true;
   }

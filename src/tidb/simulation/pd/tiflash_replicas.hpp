@@ -8,11 +8,14 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "tidb/simulation/pd/assessment.hpp"
 
 namespace ballast::tidb {
+
+inline constexpr std::string_view kTiflashRuleGroup = "tiflash";
 
 /// In order of increasing concern.
 enum class Readable : std::uint8_t {

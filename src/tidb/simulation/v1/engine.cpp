@@ -87,11 +87,12 @@ class MemberManager : public Reconciler {
         if (!scaler.scale_in(set.name)) return;
       }
     } else if (pod_count() > 0) {
-      journal_.warn("W-COMPONENT-DROPPED", std::string(row_.name),
-                    fmt::format("{} is removed from the spec, but its {} still {}, because the "
-                                "operator does not delete a component. Scale it to 0 first",
-                                row_.name, counted(pod_count(), "pod"),
-                                of_count(pod_count(), "runs", "run")));
+      journal_.warn(
+          "W-COMPONENT-DROPPED", std::string(row_.name),
+          fmt::format("{} is removed from the spec, but its {} still {}, because the "
+                      "operator does not delete a component. {}",
+                      row_.name, counted(pod_count(), "pod"), of_count(pod_count(), "runs", "run"),
+                      component_ == Component::Pump ? kPumpRemoval : "Scale it to 0 first"));
     }
   }
 

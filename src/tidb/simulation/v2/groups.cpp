@@ -13,6 +13,7 @@
 #include "core/contains.hpp"
 #include "core/find.hpp"
 #include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "doc/access.hpp"
 #include "kube/quantity.hpp"
 #include "report/verdict/system_table.hpp"
@@ -78,9 +79,13 @@ class GroupPlanner {
     if (lacks_signing_key(desired)) {
       journal_.warn(
           "W-NO-SIGNING-KEY", desired.name,
-          "with the feature gate SessionTokenSigning, new TiDB pods mount a Secret without "
-          "a name, which Kubernetes rejects. Set security.sessionTokenSigningCertKeyPair "
-          "in the Cluster");
+          fmt::format(
+              "with the feature gate SessionTokenSigning, new TiDB pods mount a Secret "
+              "without a name, which Kubernetes rejects. Set "
+              "security.sessionTokenSigningCertKeyPair.name in the Cluster to "
+              "session-token. To create that Secret,{}{}",
+              kCommandMark,
+              kubectl(input_, "create secret tls session-token --cert=tls.crt --key=tls.key")));
     }
     if (desired.paused)
       journal_.warn("W-PAUSED", desired.name,
