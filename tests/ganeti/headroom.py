@@ -80,6 +80,12 @@ def objective(plan, moment="after"):
     return points + sum(4.2 + (50 * step["ganeti"]["copy_seconds"] + 6 * step["ganeti"]["other_seconds"]) / 3600 for step in steps)
 
 
+def peak(plan, moment, names):
+    nodes = [node for name, node in plan[moment].items() if name in names]
+    return max(*((node["memory_bytes"]["used"] + node["memory_reserved_bytes"]) / node["memory_bytes"]["total"] for node in nodes),
+               *(unit["used"] / unit["total"] for node in nodes for unit in node["storage_bytes"].values()))
+
+
 def faults(plan):
     return placement_faults(plan), len(warnings_of(plan, "NO_TAKEOVER", "NO_TAKEOVER_NOW")), space_faults(plan)
 
@@ -144,6 +150,18 @@ class Headroom(unittest.TestCase):
             rng = random.Random(seed)
             cluster = random_cluster(rng, rng.uniform(0.4, 0.75))
             self.assertEqual(plan_of(after(cluster, plan_of(cluster, mode)), mode)["steps"], [], (seed, mode))
+
+    def test_an_offline_node_that_keeps_its_instances_excuses_no_fuller_peak(self):
+        for seed in seeds():
+            rng = random.Random(seed)
+            cluster = random_cluster(rng, rng.uniform(0.3, 0.5))
+            online = set(cluster.memory)
+            cluster.memory["z"] = 65536
+            cluster.space.update({("z", group): 1000 * 1024 for group in GROUPS})
+            cluster.guests["stays"] = guest(1, "z")
+            plan = plan_of(cluster, COST, "-Oz", "--exclude-instances=stays")
+            if faults(plan_of(cluster, COST, "-Oz", "-l0")) == faults(plan):
+                self.assertLessEqual(peak(plan, "after", online), peak(plan, "before", online) + 1e-9, seed)
 
     def test_a_repair_is_quick_rather_than_short(self):
         # One copy of the large disk would restore N+1 on b, and so do two migrations.

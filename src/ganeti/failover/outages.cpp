@@ -24,7 +24,7 @@ std::int64_t n1_shortfall(const Node& node, const NodeState& state) {
 bool is_needless_interruption(const Cluster& cluster, const State& state, InstanceId id,
                               Move move) {
   const NodeId primary = state[id].primary;
-  if (!cannot_migrate(cluster[id]) || after(state[id], move).primary == primary) return false;
+  if (!needs_restart(cluster[id], state[id], after(state[id], move))) return false;
   if (move.kind == MoveKind::ReplacePrimary) return true;
   if (cluster[primary].is_offline) return false;
   const std::int64_t shortfall = n1_shortfall(cluster[primary], state[primary]);

@@ -20,6 +20,11 @@ inline bool cannot_migrate(const Instance& instance) {
                                     instance.status == InstanceStatus::ErrorWrongNode);
 }
 
+/// Whether the instance must restart to get from one placement to the other.
+inline bool needs_restart(const Instance& instance, const Placement& from, const Placement& to) {
+  return cannot_migrate(instance) && to.primary != from.primary;
+}
+
 /// The MiB that the node lacks to pass N+1; 0 if it passes or is offline.
 std::int64_t n1_shortfall(const Node& node, const NodeState& state);
 

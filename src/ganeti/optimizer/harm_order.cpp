@@ -533,8 +533,8 @@ PlanHarm harm_of_steps(const OrderTask& task, const std::vector<BalanceStep>& st
   bool has_copied = false;
   for (const BalanceStep& step : steps) {
     const InstanceId id = step.instance;
-    const bool interrupts = cannot_migrate(cluster[id]) && !is_down(cluster, id, step.before) &&
-                            step.after.primary != step.before.primary;
+    const bool interrupts =
+        needs_restart(cluster[id], step.before, step.after) && !is_down(cluster, id, step.before);
     const bool starts_late = has_copied && is_recovery(cluster, step);
     has_copied = has_copied || copied_mib(cluster, id, step.move) > 0;
     harm.unsafe_copies +=

@@ -68,7 +68,7 @@ BalanceResult relieve_nodes(const MoveProblem& problem, const Thresholds& levels
   if (task.total(problem.start).count == 0) return problem.empty_plan();
   Contest contest(problem, [&](const BalanceResult& plan) {
     const Deficit left = task.total(plan.state);
-    return AimValue{as_double(left.count), std::round(1e6 * left.amount)};
+    return AimValue{as_double(left.count), as_double(left.whole_amount())};
   });
 
   const Objections objections(problem);

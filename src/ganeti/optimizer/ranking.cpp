@@ -30,9 +30,6 @@ Fault& fault_of(Faults& faults, Criterion criterion) {
   return faults[static_cast<std::size_t>(criterion)];
 }
 
-/// Amounts are in millionths, so that the rounding of a sum decides nothing.
-constexpr double kAmountsOfShare = 1e6;
-
 /// A restart that only lowers a violation must do so by a tenth of the node's capacity.
 constexpr double kPointsOfRestart = kPointsOfExcess / 10;
 
@@ -54,7 +51,7 @@ constexpr auto kPartialRepairs = std::to_array<PartialRepair>({
 
 Fault deficit_of(const MoveProblem& problem, const Goal& goal, const State& state) {
   const Deficit total = MendTask{problem.cluster, problem.part, problem.options, goal}.total(state);
-  return {total.count, truncated(std::round(kAmountsOfShare * total.amount))};
+  return {total.count, total.whole_amount()};
 }
 
 bool has_any(std::span<const Fault> faults) {
@@ -69,10 +66,6 @@ std::array<std::size_t, kCriteria> order_of_criteria(RepairScope scope) {
     std::rotate(lowest, lowest + 1, order.end());
   }
   return order;
-}
-
-bool restarts(const Cluster& cluster, const BalanceStep& step) {
-  return cannot_migrate(cluster[step.instance]) && step.after.primary != step.before.primary;
 }
 
 /// None if a later step needs that of this instance.
@@ -146,8 +139,6 @@ Contest::Contest(const MoveProblem& problem, AimMeasure aim, RepairScope scope)
       value_(aim_(best_)) {}
 
 void Contest::keep_peak() {
-  // The instances of offline nodes must go somewhere.
-  if (left_on_offline_nodes(problem_.cluster, problem_.part, problem_.start) > 0) return;
   const Occupancy start(problem_, problem_.start);
   first_peak_ = {.share = start.first_peak(), .preference_points = start.preference_points()};
 }
@@ -170,8 +161,8 @@ std::weak_ordering Contest::compare(const Standing& a, const Standing& b) const 
 
     const Standing& lower = std::is_lt(order) ? a : b;
     const Standing& higher = std::is_lt(order) ? b : a;
-    const double share =
-        as_double(higher.faults[index].second - lower.faults[index].second) / kAmountsOfShare;
+    const double share = as_double(higher.faults[index].second - lower.faults[index].second) /
+                         Deficit::kUnitsOfShare;
     const bool is_substantial =
         lower.copied_mib <= higher.copied_mib || share >= partial->least_for_copies;
     if (is_substantial && share * partial->points_of_share >= lower.price - higher.price)
@@ -185,6 +176,11 @@ bool Contest::is_needlessly_fuller(const BalanceResult& plan, const Faults& faul
   for (std::size_t index = 0; index < kEndCriteria; ++index) {
     if (faults[index].first < first_faults_[index].first) return false;
   }
+  // The instances of offline nodes must go somewhere.
+  if (left_on_offline_nodes(problem_.cluster, problem_.part, plan.state) <
+      left_on_offline_nodes(problem_.cluster, problem_.part, problem_.start))
+    return false;
+
   const Occupancy end(problem_, plan.state);
   return end.first_peak() > first_peak_->share + kRoundingOfShares &&
          end.preference_points() > first_peak_->preference_points - kRoundingOfPoints;
@@ -215,14 +211,16 @@ void Contest::drop_unpaid_steps() {
   const auto still_violates = [&](NodeId node) {
     return !node.is_none() && end.is_violating(node);
   };
+  const auto restarts = [&](const BalanceStep& step) {
+    return needs_restart(cluster[step.instance], step.before, step.after);
+  };
   Steps doubtful = filtered(best_.steps, [&](const BalanceStep& step) {
-    const bool is_dear =
-        restarts(cluster, step) || copied_mib(cluster, step.instance, step.move) > 0;
+    const bool is_dear = restarts(step) || copied_mib(cluster, step.instance, step.move) > 0;
     return is_dear && cluster[step.instance].rules.empty() &&
            (still_violates(step.before.primary) || still_violates(step.before.secondary));
   });
   std::ranges::stable_sort(doubtful, std::greater{}, [&](const BalanceStep& step) {
-    return std::pair(restarts(cluster, step), copied_mib(cluster, step.instance, step.move));
+    return std::pair(restarts(step), copied_mib(cluster, step.instance, step.move));
   });
 
   for (const BalanceStep& step : doubtful | std::views::take(kMostDroppedSteps)) {

@@ -64,7 +64,8 @@ class Contest {
   /// The problem must outlive the contest. RepairScope::Everything is for an explicit repair.
   Contest(const MoveProblem& problem, AimMeasure aim, RepairScope scope = RepairScope::Unpriced);
 
-  /// From now on, a plan must repair something to make the fullest resource fuller.
+  /// From now on, a plan must repair something, or move an instance off an offline node, to make
+  /// the fullest resource fuller.
   void keep_peak();
 
   /// The plan must be valid. Returns whether it is the best so far. Of equal plans, the first wins.

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <cmath>
 #include <limits>
 #include <map>
 
@@ -70,6 +71,8 @@ std::function<bool(const State&, InstanceId, const MoveEffect&)> allowed_effects
 }
 
 }  // namespace
+
+std::int64_t Deficit::whole_amount() const { return truncated(std::round(kUnitsOfShare * amount)); }
 
 Deficit& Deficit::operator+=(const Deficit& other) {
   count += other.count;
@@ -474,7 +477,7 @@ class GoalRepair {
     const Deficit placement = placing_.total(state);
     const Deficit space = freeing_.total(state);
     return {{placement.count, std::ssize(stranded_in(state)), space.count},
-            {truncated(1e6 * placement.amount), truncated(1e6 * space.amount)}};
+            {placement.whole_amount(), space.whole_amount()}};
   }
 
   [[nodiscard]] std::int64_t beam_work() const {
@@ -566,8 +569,7 @@ class GoalRepair {
   MoveSequence separate_locations(const State& start, std::size_t made) {
     MendTask placing = placing_;
     placing.allows = [&](const State& state, InstanceId id, const MoveEffect& effect) {
-      const bool restarts =
-          cannot_migrate(cluster_[id]) && effect.placement.primary != state[id].primary;
+      const bool restarts = needs_restart(cluster_[id], state[id], effect.placement);
       return (task_.restarts_for_location || !restarts) &&
              (!placing_.allows || placing_.allows(state, id, effect));
     };

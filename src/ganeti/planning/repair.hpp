@@ -23,6 +23,10 @@ namespace ballast::ganeti {
 struct Deficit {
   std::int64_t count = 0;  ///< of things that are wrong
   double amount = 0;       ///< by how much, in shares of what a node has
+
+  static constexpr double kUnitsOfShare = 1e6;
+  /// The amount in those units, so that the rounding of a sum decides nothing.
+  [[nodiscard]] std::int64_t whole_amount() const;
   Deficit& operator+=(const Deficit& other);
   friend Deficit operator-(const Deficit& a, const Deficit& b) {
     return {a.count - b.count, a.amount - b.amount};
