@@ -9,6 +9,7 @@ import shlex
 import sys
 import tempfile
 import unittest
+import unittest.mock
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
@@ -89,6 +90,13 @@ class Advice(unittest.TestCase):
 
         self.assertNotIn("tikv=null", texts(self.plan(state, ["tikv=null"])))
         self.assertEqual(self.plan(state, ["tikv=null"], ["annotations.team=db"]).verdict, "safe")
+
+    def test_a_scale_in_must_leave_pods_that_can_restart(self):
+        for layout, is_broken in ([0, 1, 2, 3, 4, 5], False), ([0, 3, 1, 2, 4, 5], True):
+            with self.subTest(layout), unittest.mock.patch("random.Random.shuffle", lambda _, slots, layout=layout: slots.__init__(layout)):
+                self.cluster = build(Shape("tidb", hosts=9, spares=6, domain="zone", has_zone_rule=True, has_local_disks=True, layout=1))
+                answer = self.plan(self.live(), ["+next.tikv.replicas=6"], ["tikv.replicas=2"])
+                self.assertEqual("W-SPREAD-BROKEN" in answer.dangers, is_broken, answer)
 
     def test_a_missing_secret_has_its_command(self):
         for fields, edit, names in (({}, "tidb.tlsClient.enabled=true", ["shop-tidb-server-secret", "shop-tidb-client-secret"]),

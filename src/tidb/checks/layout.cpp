@@ -11,6 +11,7 @@
 #include "tidb/checks/drain.hpp"
 #include "tidb/checks/resilience.hpp"
 #include "tidb/checks/survival.hpp"
+#include "tidb/checks/uneven_spread.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 
 namespace ballast::tidb {
@@ -229,6 +230,7 @@ void add_layout(const Input& input, std::span<const Line> lines,
   if (!lines.empty()) settled = settled_state(input, lines);
   if (plan.tolerance) plan.fault_domains = fault_domains_of(input, settled, plan.tolerance->level);
   if (settled) add_survival(input, *settled, plan);
+  check_spread_after_scale_in(input, lines, plan);
   plan.totals.extra = capacity_change(input, lines).most;
 }
 
