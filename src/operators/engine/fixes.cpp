@@ -64,6 +64,25 @@ const report::Check* flaw_of(const report::Review& with_fix, const report::Revie
   });
 }
 
+/// Whether the plan with a fix has a danger or a block that the plan without it lacks. A problem
+/// that the cluster already has explains any further block.
+bool adds_rejection(const plan::Plan& fixed, const report::Review& with_fix,
+                    const report::Review& without) {
+  const auto is_known = [&](std::string_view cause) {
+    return contains(without.by_cause, cause, &report::Check::cause);
+  };
+  const auto is_inherited = [](const report::Check& check) {
+    return check.is_preexisting || check.is_worsened;
+  };
+  const auto is_new_danger = [&](const report::Check& check) {
+    return report::check_level(check) == Level::Unsafe && !is_inherited(check) &&
+           !is_known(check.cause);
+  };
+  return std::ranges::any_of(with_fix.by_cause, is_new_danger) ||
+         (!std::ranges::all_of(fixed.blocked, is_known, &plan::Blocked::code) &&
+          std::ranges::none_of(without.by_cause, is_inherited));
+}
+
 struct FixSearch {
   const Planner& planner;
   std::function<bool(const Proposal&)> admits = [](const Proposal&) { return true; };
@@ -136,13 +155,9 @@ struct FixSearch {
       fix.flaw = flaw->moment.empty() ? flaw->text : flaw->moment;
       fix.flaw_code = flaw->cause;
     }
-    if (review.level >= Level::Unsafe) {
-      fix.is_to_blame = std::ranges::any_of(review.by_cause, [&](const report::Check& check) {
-        return report::check_level(check) >= Level::Unsafe && !check.is_preexisting &&
-               !check.is_worsened &&
-               !contains(without.by_cause, check.cause, &report::Check::cause);
-      });
-    }
+    // More nodes do no harm. They only reveal a problem that the block has hidden.
+    const bool only_adds_nodes = fix.proposal.new_nodes.count > 0 && fix.proposal.set.empty();
+    fix.is_to_blame = !only_adds_nodes && adds_rejection(*fix.response->plan, review, without);
     if (review.level >= Level::Unsafe || !fix.flaw.empty()) fix.level = review.level;
     return fix;
   }

@@ -217,7 +217,9 @@ class GoalSearch {
 
     if (budget_ != nullptr) {
       if (!budget_->allows_trial()) return {};
-      budget_->charge(space_.data_nodes.size(), static_cast<std::size_t>(choice.pods));
+      // A trial of a goal mostly ends before its plan, which is the larger part of the work.
+      const std::size_t pods = space_.data_nodes.size();
+      budget_->charge((pods + static_cast<std::size_t>(choice.pods)) / 2, pods);
     }
     const GoalTrial trial = space_.simulate(choice, added, 0);
     if (trial.components.empty()) {

@@ -14,6 +14,7 @@
 #include "plan/changes.hpp"
 #include "plan/procedure.hpp"
 #include "report/formats.hpp"
+#include <algorithm>
 #include <cassert>
 #include <fmt/format.h>
 
@@ -53,18 +54,22 @@ void record_manifests(const Query& query, Response& stage) {
                                          : Value(manifest_digest(query.inputs.desired)));
 }
 
+std::size_t work_of(const Response& trial) {
+  const plan::Plan& plan = trial.plan.value();
+  const auto copies = std::ranges::count_if(
+      plan.steps, [](const plan::Step& step) { return step.cost.bytes.value_or(0) > 0; });
+  // To write a state and to read it again costs about as much as two plans.
+  return plan.pods.size() * (trial.state ? 3 : 1) + plan.steps.size() +
+         kWorkOfCopy * static_cast<std::size_t>(copies);
+}
+
 /// Rejects every question once the budget is spent, so each search ends with what it has found.
-Planner budgeted(const Planner& planner) {
-  return [&planner](const Query& trial) -> Answer {
+Planner budgeted(const Planner& planner, std::size_t pods) {
+  return [&planner, pods](const Query& trial) -> Answer {
     WorkBudget& budget = *trial.request.budget;
     if (!budget.allows_trial()) return rejection({kAdviceLimit, "-", "the budget is spent"});
-
     Answer answer = planner(trial);
-    if (!answer || !answer->plan) return answer;
-    const plan::Plan& plan = *answer->plan;
-    budget.charge(plan.pods.size(), plan.steps.size());
-    // To write a state and to read it again costs about as much as two plans.
-    if (answer->state) budget.charge(plan.pods.size(), plan.pods.size());
+    if (answer && answer->plan) budget.charge(work_of(*answer), pods);
     return answer;
   };
 }
@@ -73,7 +78,7 @@ Planner budgeted(const Planner& planner) {
 std::vector<PlannedStage> add_fixes_and_route(const Query& query, const Planner& planner,
                                               Response& response) {
   if (!response.plan) return {};
-  const Planner trials = budgeted(planner);
+  const Planner trials = budgeted(planner, response.plan->pods.size());
   const std::optional<plan::Loss> least_loss = add_fixes(query, trials, response);
 
   std::vector<PlannedStage> route;

@@ -83,6 +83,18 @@ std::vector<PartSet> next_stages(const Division& division, PartSet done, bool tr
   return stages;
 }
 
+/// A fix for such a stage would add capacity beside that which the edit is about to add.
+bool shrinks_before_growth(const Division& division, PartSet done, PartSet next) {
+  bool shrinks = false;
+  bool grows_later = false;
+  for (std::size_t i = 0; i < division.parts.size(); ++i) {
+    const PartKind kind = division.parts[i].kind;
+    shrinks = shrinks || (kind == PartKind::Reduction && (next >> i & 1U) != 0);
+    grows_later = grows_later || (kind == PartKind::Growth && ((done | next) >> i & 1U) == 0);
+  }
+  return shrinks && grows_later;
+}
+
 /// Empty if the part does not assign the field, or if the value is free text.
 std::string typed_value_in(const EditPart& part, const std::string& path) {
   std::string value;
@@ -196,7 +208,9 @@ class RouteSearch {
       const Query query = query_of(division, node, next);
       Answer answer = planner_(query);
       if (!answer) continue;
-      if (!blocked && !answer->plan.value().blocked.empty()) blocked = next;
+      if (!blocked && !answer->plan.value().blocked.empty() &&
+          !shrinks_before_growth(division, node.done, next))
+        blocked = next;
       TriedFix stage{{}, std::make_shared<Response>(std::move(*answer))};
       if (auto route = search_after(division, node, next, std::move(stage))) return route;
     }

@@ -6,18 +6,22 @@
 // The verdict of the user's own edit, and the check of what is written, never depend on it.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 
 namespace ballast::engine {
 
 inline constexpr const char* kAdviceLimit = "N-ADVICE-LIMIT";
 
+/// A step that copies data also needs a forecast of where the data goes.
+inline constexpr std::size_t kWorkOfCopy = 10;
+
 class WorkBudget {
  public:
-  /// Books one simulation of a cluster with that many pods.
-  void charge(std::size_t pods, std::size_t steps) {
-    spent_ += static_cast<double>(pods + steps) /
-              static_cast<double>(kLeastWork + kTrialsOfLargeCluster * pods);
+  /// The unit of work is the simulation of one pod or step. `pods` is the size of the cluster.
+  void charge(std::size_t work, std::size_t pods) {
+    spent_ += static_cast<double>(work) /
+              static_cast<double>(std::max(kLeastWork, kWorkForEachPod * pods));
   }
 
   /// Asks for another trial. A refusal is remembered, so that the answer can mention it.
@@ -29,8 +33,8 @@ class WorkBudget {
 
  private:
   /// A small cluster gets more trials, because starting the program costs as much as several.
-  static constexpr std::size_t kLeastWork = 6000;
-  static constexpr std::size_t kTrialsOfLargeCluster = 50;
+  static constexpr std::size_t kLeastWork = 2600;
+  static constexpr std::size_t kWorkForEachPod = 60;
 
   double spent_ = 0;  ///< as a share of the whole budget
   bool has_refused_ = false;

@@ -138,8 +138,11 @@ std::vector<std::string> set_first_extra(const Input& input, const SetSpec& besi
   }
   if (adds_tidb_cluster(input.desired)) {
     if (input.desired.find(beside.component, kDefaultSet) == nullptr) return {};
-    return {
-        fmt::format("+{}.{}.replicas={}", beside.name, name_of(beside.component), beside.replicas)};
+    const std::string block = fmt::format("{}.{}", beside.name, name_of(beside.component));
+    std::vector set{fmt::format("+{}.replicas={}", block, beside.replicas)};
+    // Without a config, the operator writes no ConfigMap for the new pods.
+    if (!beside.manages_config) set.push_back(block + ".config={}");
+    return set;
   }
   if (form != Form::Values && form != Form::Single) return {};
   return {fmt::format("{}.extra=[{{name: {}, replicas: {}}}]", name_of(beside.component),

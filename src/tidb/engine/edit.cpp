@@ -95,6 +95,7 @@ operators::Placements placements_of(const Input& input, const Outcome& outcome) 
               [&input](std::uint64_t strategy) {
                 Input placed = input;
                 placed.options.scheduler_strategy = strategy;
+                placed.options.wants_advice = false;
                 return trial_plan(placed);
               },
           .advice = std::bind_front(spread_advice, std::cref(input))};

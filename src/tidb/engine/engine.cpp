@@ -156,6 +156,7 @@ Input LoadedCluster::input_of(const Loaded& state) const {
   if (state.operator_flags) apply_flags(*state.operator_flags, input.options);
   input.options.profile = state.profile;
   input.options.names = state.style;
+  input.options.wants_advice = !request.is_trial;
   for (const Component c : kComponents) {
     if (!state.order[index_of(c)].empty()) input.options.order[c] = state.order[index_of(c)];
   }

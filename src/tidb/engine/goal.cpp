@@ -330,6 +330,7 @@ operators::GoalTrial tidb_trial(const LoadedCluster& cluster, const operators::G
 
   const auto input = std::make_shared<Input>(cluster.input_of(*loaded));
   input->options.allow_unsafe = false;
+  input->options.wants_advice = false;
   input->options.scheduler_strategy = strategy;
   operators::GoalTrial trial;
   trial.plan = [input] {

@@ -182,6 +182,11 @@ engine::Assignments new_object(const Loaded& loaded, const doc::Tree& owner,
     const std::string block(name_of(set->component));
     wanted.set(block, value_at(added_spec(model, addition_of(*set)), {block}));
   }
+  // Without a config, the operator writes no ConfigMap for the new pods.
+  for (const SetSpec* set : sets) {
+    doc::Tree* block = wanted.find(name_of(set->component));
+    if (block != nullptr && !set->manages_config) block->set("config", doc::Tree::map());
+  }
   const std::string_view label = is_group ? "pingcap.com/group" : "app.kubernetes.io/instance";
   Renaming{label, object_name_of(owner), name, sets.size() > 1}.apply(wanted);
 

@@ -34,6 +34,8 @@ struct PlanOptions : operators::PlanMode, Options {
   bool reads_storage_classes = true;
   bool reads_volumes = true;
   std::uint64_t scheduler_strategy = 0;  ///< see kube::Scheduler::follow
+  bool wants_advice =
+      true;  ///< false if only the verdict is needed, because advice costs forecasts
 
   bool advanced_statefulset() const { return features.contains("AdvancedStatefulSet"); }
 };

@@ -142,7 +142,7 @@ class Follower:
         if "blocked_by" in fix or "; not safe: " in text:
             if answer.level < STOP and inputs == self.start:
                 raise BrokenError(f"it is announced as rejected, but is {answer}")
-            if not self.has_fault and answer.level == STOP and not rejections(answer) <= rejections(self.answer):
+            if not self.has_fault and fix.get("set") and not rejections(answer) <= rejections(self.answer):
                 raise BrokenError(f"it is {answer}, although neither the cluster nor the edit has that problem")
             return "announced as not enough"
         later = [sets("follow-up", shlex.split(words)[1::2]) for words in re.findall(r"; afterwards, [^(]*\((--set [^)]*)\)", text)]
@@ -162,9 +162,23 @@ class Follower:
             raise BrokenError(f"on the repaired cluster, the edit is {repaired}")
         return "repairs"
 
+    def follow_warning(self, code, text):
+        """The warning names the stores to add in each zone. It does not promise nodes for them."""
+        counts = re.findall(r"(\d+) stores? in (zone-.)", text)
+        inputs = self.with_nodes("add 1 node " + ", ".join(f"{count} in {zone}" for count, zone in counts))
+        added = sets("new sets", [one for count, zone in counts
+                                  for one in (f"+{zone}.tikv.replicas={count}", f"{zone}.tikv.nodeSelector.topology.kubernetes.io/zone={zone}")])
+        if code in rejections(answer := self.case.ask(self.question, self.end_of([added], inputs))):
+            raise BrokenError(f"afterwards, the edit is {answer}")
+        return "warnings"
+
     def follow_all(self, counts):
         document = self.answer.document
         advice = [(fix["text"], lambda block=block, fix=fix: self.follow_fix(block, fix)) for block in self.answer.blocks for fix in block.get("remedies", [])]
+        # If the operator stops early, a warning concerns only the steps before that.
+        is_whole = not any(block["code"].startswith("B-") for block in self.answer.blocks)
+        advice += [(text, lambda code=code, text=text: self.follow_warning(code, text))
+                   for code, text in self.answer.dangers.items() if "To avoid this, first add" in text and not self.has_fault and is_whole]
         if route := document.get("route"):
             advice.append((route["text"], lambda: self.follow_route(route)))
         counts["rejected edits"] += 1

@@ -306,7 +306,7 @@ class StoreCheck {
     // Which Regions those are is chance, so their share is rough.
     if (lacks_label && loss && loss->share > 0.1 && loss->share < 0.9)
       loss->share = std::round(10 * loss->share) / 10;
-    if (is_tikv_ && !lacks_label) {
+    if (is_tikv_ && !lacks_label && input_.options.wants_advice) {
       advice = slots_advice(input_, outcome_, changes_);
       advice = zone_counts_text(changes_) + (advice.empty() ? set_advice(changes_) : advice);
     }
