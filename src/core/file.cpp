@@ -3,19 +3,20 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
 #include <bit>
 #include <cerrno>
 #include <climits>
-#include <csignal>
+#include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
 #include <set>
 #include <utility>
 
+#include "core/directory_writer.hpp"
 #include "core/portable.hpp"
 
 namespace ballast {
@@ -119,121 +120,21 @@ std::string resolved(std::string path) {
   return path;
 }
 
-/// Signals wait, and an ended child is kept for who asks for it, whatever the program's parent
-/// left.
-class HeldSignals {
- public:
-  HeldSignals() {
-    struct sigaction usual{};
-    usual.sa_handler = SIG_DFL;
-    ::sigaction(SIGCHLD, &usual, &at_child_);
-  }
-  HeldSignals(const HeldSignals&) = delete;
-  HeldSignals& operator=(const HeldSignals&) = delete;
-  ~HeldSignals() { ::sigaction(SIGCHLD, &at_child_, nullptr); }
-
- private:
-  BlockedSignals blocked_;
-  struct sigaction at_child_{};
-};
-
-/// Runs the work in a process of a session of its own, which ends it though this one be killed:
-/// SIGKILL cannot be held back. Where no process can be had, here.
-template <typename Work>
-RawStatus out_of_reach(const Work& work) {
-  const pid_t child = ::fork();
-  if (child < 0) return work();
-  if (child == 0) {
-    ::setsid();
-    const RawStatus done = work();
-    ::_exit(done ? 0 : done.error().error_number);
-  }
-  int status = 0;
-  if (::waitpid(child, &status, 0) != child || !WIFEXITED(status)) return failure(EIO);
-  if (WEXITSTATUS(status) != 0) return failure(WEXITSTATUS(status));
-  return {};
-}
-
-std::string folder_of(const std::string& path) {
-  const std::size_t slash = path.rfind('/');
-  if (slash == std::string::npos) return ".";
-  return slash == 0 ? "/" : path.substr(0, slash);
-}
-
-/// A new file in the target's folder: without a name where the file system can, so that nothing is
-/// left whatever ends the program, else under a temporary one.
-class NewFile {
- public:
-  explicit NewFile(const std::string& target) : target_(target), name_(target + ".XXXXXX") {
-#ifdef O_TMPFILE
-    // Its name is given by way of /proc.
-    if (::access("/proc/self/fd", X_OK) == 0)
-      fd_ = ::open(folder_of(target).c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600);
-    if (fd_ >= 0) return;
-#endif
-    fd_ = ::mkstemp(name_.data());
-    has_name_ = fd_ >= 0;
-  }
-  NewFile(const NewFile&) = delete;
-  NewFile& operator=(const NewFile&) = delete;
-  ~NewFile() {
-    if (fd_ >= 0) ::close(fd_);
-    if (has_name_) ::unlink(name_.c_str());
-  }
-
-  [[nodiscard]] int get() const { return fd_; }
-
-  /// Puts it in the target's place; where nothing is there, by its only name.
-  RawStatus replace() {
-    if (!has_name_ && link_as(target_)) return {};
-    if (!has_name_ && !take_name()) return failure(errno);
-    has_name_ = true;
-    if (::rename(name_.c_str(), target_.c_str()) != 0) return failure(errno);
-    has_name_ = false;
-    return {};
-  }
-
- private:
-  [[nodiscard]] bool link_as(const std::string& name) const {
-    const std::string own = "/proc/self/fd/" + std::to_string(fd_);
-    return ::linkat(AT_FDCWD, own.c_str(), AT_FDCWD, name.c_str(), AT_SYMLINK_FOLLOW) == 0;
-  }
-
-  bool take_name() {
-    constexpr int kTries = 100;
-    for (int i = 0; i < kTries; ++i) {
-      name_ = target_ + "." + std::to_string(::getpid()) + "-" + std::to_string(i);
-      if (link_as(name_)) return true;
-      if (errno != EEXIST) return false;
-    }
-    return false;
-  }
-
-  const std::string& target_;
-  std::string name_;
-  int fd_ = -1;
-  bool has_name_ = false;
-};
-
-/// Mode and owner as a careful editor leaves them; false where the owner cannot be kept.
-bool take_over(int fd, const std::string& target, mode_t new_mode) {
+/// Gives a new file the owner and mode of `target`, without set-uid and set-gid bits. Fails with
+/// EPERM if the owner cannot be kept.
+RawStatus copy_attributes(int fd, const std::string& target, mode_t new_mode) {
   constexpr mode_t kPermissions = 0777U;
   struct stat old{};
+  struct stat now{};
   if (::stat(target.c_str(), &old) != 0) {
     const mode_t mask = ::umask(0);
     ::umask(mask);
-    return ::fchmod(fd, new_mode & ~mask) == 0;
+    old.st_mode = new_mode & ~mask;
+  } else if (::fstat(fd, &now) != 0 || now.st_uid != old.st_uid || now.st_gid != old.st_gid) {
+    if (::fchown(fd, old.st_uid, old.st_gid) != 0) return failure(EPERM);
   }
-  struct stat now{};
-  if (::fstat(fd, &now) != 0) return false;
-  const bool is_same = now.st_uid == old.st_uid && now.st_gid == old.st_gid;
-  if (!is_same && ::fchown(fd, old.st_uid, old.st_gid) != 0) return false;
-  return ::fchmod(fd, old.st_mode & kPermissions) == 0;
-}
-
-void bring_to_disk(const std::string& folder) {
-  const Descriptor fd(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (fd.get() >= 0) ::fsync(fd.get());
+  if (::fchmod(fd, old.st_mode & kPermissions) != 0) return failure(errno);
+  return {};
 }
 
 RawStatus write_through(const std::string& path, std::string_view content, mode_t new_mode) {
@@ -242,20 +143,27 @@ RawStatus write_through(const std::string& path, std::string_view content, mode_
   return write_fully(fd.get(), content);
 }
 
-RawStatus put_in_place(const std::string& target, std::string_view content, mode_t new_mode) {
-  NewFile file(target);
+RawStatus replace_atomically(const std::string& target, std::string_view content, mode_t new_mode) {
+  // A signal must not end the program while the temporary file exists.
+  const BlockedSignals blocked;
+  const std::filesystem::path directory = std::filesystem::path(target).parent_path() / ".";
+  std::string temporary = (directory / kWriterPrefix).string() + "XXXXXX";
+  const Descriptor file(::mkstemp(temporary.data()));
   if (file.get() < 0) return failure(errno);
-  if (!take_over(file.get(), target, new_mode)) return write_through(target, content, new_mode);
-  if (auto written = write_fully(file.get(), content); !written) return written;
-  if (::fsync(file.get()) != 0) return failure(errno);
-  return file.replace();
-}
 
-RawStatus replace_regular(const std::string& target, std::string_view content, mode_t new_mode) {
-  const HeldSignals held;
-  auto replaced = out_of_reach([&] { return put_in_place(target, content, new_mode); });
-  if (replaced) bring_to_disk(folder_of(target));
-  return replaced;
+  RawStatus done = copy_attributes(file.get(), target, new_mode);
+  if (done) done = write_fully(file.get(), content);
+  if (done && (::fsync(file.get()) != 0 || ::rename(temporary.c_str(), target.c_str()) != 0))
+    done = failure(errno);
+  if (!done) {
+    ::unlink(temporary.c_str());
+    return done;
+  }
+
+  // The new name survives a crash only once the directory is on the disk too.
+  const Descriptor parent(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (parent.get() >= 0) ::fsync(parent.get());
+  return {};
 }
 
 bool is_not_regular(const std::string& path) {
@@ -319,13 +227,11 @@ std::expected<void, FileError> write_file_raw(const std::string& path, std::stri
   if (is_not_regular(path)) return write_through(path, content, new_mode);
   const std::string target = resolved(path);
   if (!is_writable_or_new(target)) return failure(errno);
-  auto written = replace_regular(target, content, new_mode);
-  // A writable file in a directory that takes no new files is still written, only not in one
-  // stroke.
-  if (!written && ::access(target.c_str(), W_OK) == 0 && written.error().error_number == EACCES) {
-    return write_through(path, content, new_mode);
-  }
-  return written;
+  auto written = replace_atomically(target, content, new_mode);
+  if (written) return written;
+  // The user may be allowed to write the file, but not its directory, or not to keep its owner.
+  const int reason = written.error().error_number;
+  return reason == EACCES || reason == EPERM ? write_through(target, content, new_mode) : written;
 }
 
 Status check_writable(const std::string& path) {

@@ -43,15 +43,13 @@ enum class Readers : std::uint8_t {
   ByUmask,  ///< for metrics and Ganeti's files, which other accounts read
 };
 
-/// Replaces the file's content. A regular file (links followed, a dangling one's target is made;
-/// owner and mode kept, set-uid and set-gid dropped) is written without a name or beside its final
-/// name, brought to the disk and renamed, so that a reader never sees half of it; "-", /dev/stdout,
-/// pipes and devices are written through. The new file is made by a process of its own, which no
-/// signal to the program or its group reaches: SIGKILL, too, leaves no temporary file. What ends
-/// that process itself (a kill of everything, the end of a container, of the machine) can leave
-/// one, PATH.PID-N, between two calls, and only where a file was there before; on a file system
-/// without files that have no name, PATH.XXXXXX while it is written. A file whose owner cannot be
-/// kept is written in place.
+/// Replaces the file's content. A regular file is written under a temporary name, synced and
+/// renamed, so that a reader never sees half of it. It keeps its owner and mode, without set-uid
+/// and set-gid bits. Links are followed, also dangling ones. Only SIGKILL or a crash can leave the
+/// temporary file behind.
+///
+/// The write is not atomic for "-", pipes and devices, or if the directory is not writable or the
+/// owner cannot be kept.
 Status write_file(const std::string& path, std::string_view content,
                   Readers readers = Readers::Owner);
 /// The same for the Ganeti tools, which have the messages and the file modes of htools.

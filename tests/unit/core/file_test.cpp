@@ -7,25 +7,23 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <chrono>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
-#include <thread>
 
 using namespace ballast;
 
 namespace {
 
-/// Whom the next renaming kills just before it is done.
-pid_t victim = 0;
+/// The signal that the process gets just before it renames a file; 0 for none.
+int signal_at_rename = 0;
 
 }  // namespace
 
 // In place of the C library's.
 extern "C" int rename(const char* from, const char* to) noexcept {
-  if (victim != 0) ::kill(victim, SIGKILL);
+  if (signal_at_rename != 0) ::raise(signal_at_rename);
   return ::renameat(AT_FDCWD, from, AT_FDCWD, to);
 }
 
@@ -69,31 +67,52 @@ TEST_CASE("a replaced file keeps its mode, never its set-uid bit, and leaves not
   CHECK(folder.count() == 1);
 }
 
-TEST_CASE("a program that is killed between naming and renaming leaves nothing beside the file") {
+TEST_CASE("a program that is terminated just before the renaming leaves nothing beside the file") {
   const Folder folder;
   const std::string path = folder.file("plan");
   REQUIRE(write_file(path, "one"));
   const pid_t program = ::fork();
   if (program == 0) {
-    victim = ::getpid();
+    ::signal(SIGTERM, SIG_DFL);
+    signal_at_rename = SIGTERM;
     ::_exit(write_file(path, "two") ? 0 : 1);
   }
   int status = 0;
   REQUIRE(::waitpid(program, &status, 0) == program);
   CHECK(WIFSIGNALED(status));
-  constexpr int kTenSeconds = 1000;
-  for (int i = 0; i < kTenSeconds && (folder.count() > 1 || *read_file(path) != "two"); ++i)
-    std::this_thread::sleep_for(std::chrono::milliseconds(10));
   CHECK(*read_file(path) == "two");
   CHECK(folder.count() == 1);
 }
 
-TEST_CASE("an ended child is waited for though the program ignores the end of its children") {
+TEST_CASE("a file can have the longest name, but needs its directory") {
   const Folder folder;
-  ::signal(SIGCHLD, SIG_IGN);
-  CHECK(write_file(folder.file("plan"), "text"));
-  CHECK((::signal(SIGCHLD, SIG_DFL) == SIG_IGN));
+  CHECK(write_file(folder.file(std::string(255, 'n').c_str()), "text"));
   CHECK_FALSE(write_file(folder.file("none/plan"), "text"));
+  CHECK(folder.count() == 1);
+}
+
+TEST_CASE("a file is overwritten in place if its directory or its owner forbids a new one") {
+  for (const mode_t directory_mode : {0555U, 0777U}) {
+    const Folder folder;
+    const std::string path = folder.file("plan");
+    REQUIRE(write_file(path, "a long text"));
+    REQUIRE(::chmod(path.c_str(), 0666) == 0);
+    REQUIRE(::chmod(folder.file("").c_str(), directory_mode) == 0);
+    const pid_t program = ::fork();
+    if (program == 0) {
+      constexpr uid_t kNobody = 65534;
+      ::_exit((::geteuid() != 0 || ::setuid(kNobody) == 0) && write_file(path, "two") ? 0 : 1);
+    }
+    int status = 0;
+    REQUIRE(::waitpid(program, &status, 0) == program);
+    REQUIRE(::chmod(folder.file("").c_str(), 0700) == 0);
+    CHECK(status == 0);
+    CHECK(*read_file(path) == "two");
+    CHECK(folder.count() == 1);
+    struct stat file{};
+    REQUIRE(::stat(path.c_str(), &file) == 0);
+    CHECK(file.st_uid == ::geteuid());
+  }
 }
 
 TEST_CASE("a link stays a link; the target of a dangling one is made") {
