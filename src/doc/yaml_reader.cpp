@@ -17,6 +17,7 @@
 #include "core/terminal_text.hpp"
 #include "doc/manifest.hpp"
 #include "doc/reader.hpp"
+#include "doc/yaml_line_breaks.hpp"
 
 namespace ballast::doc {
 
@@ -26,6 +27,15 @@ namespace ballast::doc {
 namespace {
 
 constexpr std::size_t kTextPerNode = 100;  ///< bytes of text that weigh as much as a node
+
+/// Skips the anchor, the tag and the comments in front of a scalar.
+std::size_t skip_properties(std::string_view text, std::size_t offset) {
+  while (offset < text.size() && std::string_view("&!#").contains(text[offset])) {
+    offset = text.find_first_of(text[offset] == '#' ? "\n" : " \t\r\n", offset);
+    offset = text.find_first_not_of(" \t\r\n", offset);
+  }
+  return std::min(offset, text.size());
+}
 
 /// Carries an error of ours through the foreign parser.
 struct Stop {
@@ -158,11 +168,10 @@ class Builder : public YAML::EventHandler {
   }
 
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
-                const std::string& text) override {
-    if (first_invalid_utf8(text) != std::string::npos)
-      return OnScalar(mark, tag, anchor, with_whole_escapes(text));
+                const std::string& scanned) override {
     check(check_scalar(source_, offset(mark), tag == "?",
                        frames_.empty() || !frames_.back().is_flow));
+    const std::string text = text_of_scalar(mark, tag, scanned);
     const bool is_key = expects_key();
     if (is_key && !is_kubectl()) {
       take_key(mark, text, tag == "?" && text == "<<");
@@ -220,6 +229,18 @@ class Builder : public YAML::EventHandler {
   }
   [[nodiscard]] bool expects_key() const {
     return !frames_.empty() && frames_.back().node.is_map() && !frames_.back().has_key;
+  }
+
+  [[nodiscard]] std::string text_of_scalar(const YAML::Mark& mark, const std::string& tag,
+                                           const std::string& scanned) const {
+    Result<std::string> text = scanned;
+    if (tag != "?") {
+      const std::size_t start = skip_properties(source_.text(), offset(mark));
+      text = with_all_line_breaks(source_, start, scanned);
+    }
+    if (!text) stop(text.error());
+    if (first_invalid_utf8(*text) != std::string::npos) return with_whole_escapes(*text);
+    return std::move(*text);
   }
 
   /// What the anchors and aliases so far stand for grows by that.
@@ -381,29 +402,6 @@ std::size_t tab_before(std::string_view text, std::size_t offset) {
   return tab == std::string_view::npos ? tab : start + tab;
 }
 
-/// Skips anchor and tag in front of a scalar.
-std::size_t skip_properties(std::string_view text, std::size_t offset) {
-  while (offset < text.size() && (text[offset] == '&' || text[offset] == '!')) {
-    offset = text.find_first_of(" \t\r\n", offset);
-    offset =
-        offset == std::string_view::npos ? text.size() : text.find_first_not_of(" \t\r\n", offset);
-  }
-  return std::min(offset, text.size());
-}
-
-bool is_closed(std::string_view text, std::size_t quote) {
-  const char mark = text[quote];
-  for (std::size_t i = quote + 1; i < text.size(); ++i) {
-    if (mark == '"' && text[i] == '\\') {
-      ++i;
-    } else if (text[i] == mark) {
-      if (mark == '"' || i + 1 >= text.size() || text[i + 1] != mark) return true;
-      ++i;
-    }
-  }
-  return false;
-}
-
 std::size_t count_digits(std::string_view text, std::size_t from) {
   std::size_t end = from;
   while (end < text.size() && is_digit(text[end])) ++end;
@@ -522,7 +520,7 @@ Status check_scalar(const Source& source, std::size_t offset, bool is_plain, boo
   if (is_plain) return {};
   const std::size_t quote = skip_properties(text, offset);
   const bool is_quoted = quote < text.size() && (text[quote] == '"' || text[quote] == '\'');
-  if (is_quoted && !is_closed(text, quote))
+  if (is_quoted && closing_quote(text, quote) == std::string_view::npos)
     return fail(source.error_at(quote, "expected a closing quote"));
   return {};
 }

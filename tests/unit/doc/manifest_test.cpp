@@ -64,3 +64,18 @@ TEST_CASE("YAML has the same limit on values as JSON") {
   REQUIRE_FALSE(documents.has_value());
   CHECK(doc::is_limit_error(documents.error()));
 }
+
+TEST_CASE("a scalar keeps the line breaks that kubectl keeps") {
+  const auto text = [](const std::string& scalar) {
+    const auto documents = doc::parse_manifests("a: " + scalar + "\nb: 1\n", "f");
+    return documents ? doc::text_at(documents->front(), {"a"}) : to_string(documents.error());
+  };
+  CHECK(text("'it''s\n\n  \"x\\\n\n\n\n  '") == "it's\n\"x\\\n\n\n");
+  CHECK(text("'\n\n  '") == "\n");
+  CHECK(text("&name !!str \"x\\n\\\n  \\ y \n\n\n  \"") == "x\n y\n\n");
+  CHECK(text("\"x\n  \"") == "x ");
+  CHECK(text("'x\u2028  y\u2029\n  z'") == "x\u2028y\u2029\nz");
+  CHECK(text("\"x\\L  y\"") == "x\u2028  y");
+  CHECK(text("|\n  x\u2028   y\n  z") == "x\u2028 y\nz\n");
+  CHECK(text("|\n  x\u2028c: 2").starts_with("f:1:4: a block scalar that ends at U+2028"));
+}
