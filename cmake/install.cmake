@@ -62,4 +62,5 @@ configure_package_config_file("${PROJECT_SOURCE_DIR}/cmake/BallastConfig.cmake.i
   INSTALL_DESTINATION "${package}")
 write_basic_package_version_file("${PROJECT_BINARY_DIR}/generated/BallastConfigVersion.cmake" COMPATIBILITY AnyNewerVersion)
 install(FILES "${PROJECT_BINARY_DIR}/generated/BallastConfig.cmake" "${PROJECT_BINARY_DIR}/generated/BallastConfigVersion.cmake"
+  "${PROJECT_SOURCE_DIR}/cmake/FindSodium.cmake"
   DESTINATION "${package}" COMPONENT Development)

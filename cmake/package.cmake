@@ -39,14 +39,12 @@ This package TAKES OVER the names of Ganeti's htools as soon as it is
 installed: hbal, hcheck, hinfo, hroller, hscan, hspace, hsqueeze and the hail
 allocator. Ganeti's own programs remain (run "HTOOLS=hbal hbal.ganeti") and get
 their names back when the package is removed. harep is not affected.]])
-# The programs load libcurl at their first request, so dpkg-shlibdeps does not find it.
-set(CPACK_DEBIAN_PROGRAMS_PACKAGE_DEPENDS "libcurl4 (>= 7.85.0) | libcurl4t64")
 set(CPACK_DEBIAN_LIBRARIES_PACKAGE_NAME libballast-dev)
 set(CPACK_DEBIAN_LIBRARIES_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_LIBRARIES_PACKAGE_SHLIBDEPS OFF)
 set(CPACK_DEBIAN_LIBRARIES_DESCRIPTION "Static libraries, headers and the CMake package for programs that embed\nBallast's planners.")
 set(CPACK_DEBIAN_LIBRARIES_PACKAGE_DEPENDS "libfmt-dev, librange-v3-dev, nlohmann-json3-dev, libyaml-cpp-dev, \
-libcurl4-openssl-dev, libcli11-dev, libtomlplusplus-dev, zlib1g-dev")
+libcurl4-openssl-dev, libcli11-dev, libtomlplusplus-dev, zlib1g-dev, libsodium-dev")
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_DEB_COMPONENT_INSTALL ON)

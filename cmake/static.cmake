@@ -3,6 +3,8 @@
 set(ZLIB_USE_STATIC_LIBS ON)
 find_package(ZLIB REQUIRED)
 
+find_library(Sodium_LIBRARY libsodium.a REQUIRED)
+
 find_library(YAML_CPP_ARCHIVE libyaml-cpp.a REQUIRED)
 add_library(yaml-cpp STATIC IMPORTED)
 set_target_properties(yaml-cpp PROPERTIES IMPORTED_LOCATION "${YAML_CPP_ARCHIVE}" INTERFACE_COMPILE_DEFINITIONS YAML_CPP_STATIC_DEFINE)

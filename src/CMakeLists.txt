@@ -3,13 +3,13 @@
 # YAML or option library, so it cannot parse or print.
 ballast_library(core core fmt::fmt range-v3::range-v3)
 ballast_library(plan plan ballast_core)
-ballast_library(doc doc ballast_core yaml-cpp tomlplusplus::tomlplusplus)
+ballast_library(doc doc ballast_core nlohmann_json::nlohmann_json yaml-cpp tomlplusplus::tomlplusplus)
 ballast_library(report report ballast_plan ballast_doc)
 ballast_library(cli cli ballast_report CLI11::CLI11 tomlplusplus::tomlplusplus)
 
 ballast_library(ganeti_model ganeti/model ballast_core)
 ballast_library(ganeti_loading ganeti/loading ballast_ganeti_model)
-ballast_library(ganeti_backend ganeti/backend ballast_ganeti_loading ballast_doc CURL::libcurl ${CMAKE_DL_LIBS})
+ballast_library(ganeti_backend ganeti/backend ballast_ganeti_loading ballast_doc CURL::libcurl)
 ballast_library(ganeti_score ganeti/score ballast_ganeti_model ballast_plan)
 ballast_library(ganeti_failover ganeti/failover ballast_ganeti_model)
 ballast_library(ganeti_balance ganeti/balance ballast_ganeti_score ballast_ganeti_failover Threads::Threads)
@@ -56,7 +56,8 @@ ballast_api(ganeti ballast_ganeti_cli)
 ballast_api(fdb ballast_fdb_cli)
 ballast_api(tidb ballast_tidb_cli)
 
-target_link_libraries(ballast_core PRIVATE ZLIB::ZLIB)
+target_link_libraries(ballast_core PRIVATE ZLIB::ZLIB sodium::sodium)
+target_include_directories(ballast_core SYSTEM PRIVATE "${UTFCPP_INCLUDE_DIR}")
 if(APPLE)  # See core/numbers.hpp.
   find_path(FAST_FLOAT_INCLUDE_DIR fast_float/fast_float.h REQUIRED)
   target_include_directories(ballast_core SYSTEM PUBLIC "$<BUILD_INTERFACE:${FAST_FLOAT_INCLUDE_DIR}>")
@@ -90,7 +91,9 @@ ballast_no_source_forgotten()
 
 # The inner loops: vectorised, and without the traps and errno that nothing here reads (a root is then one instruction for several
 # lanes). Values stay the same. Functions that are worth a second version are marked BALLAST_WIDE_VECTORS.
+# The JSON parser is here because it takes most of the time for a large input.
 ballast_compile_libraries(HOT_LOOPS
+  doc/json_tokens.cpp doc/json_reader.cpp
   ganeti/score/kernels.cpp ganeti/balance/kernels.cpp ganeti/allocate/class_bounds.cpp ganeti/allocate/failure_arrays.cpp
   ganeti/optimizer/end_state.cpp ganeti/optimizer/occupancy.cpp ganeti/optimizer/annealing.cpp
   tidb/simulation/pd/balancer.cpp tidb/simulation/pd/replica_layout.cpp tidb/simulation/pd/replica_moves.cpp)

@@ -28,7 +28,7 @@ jobs:
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
-      - run: brew install cmake ninja fmt range-v3 nlohmann-json yaml-cpp tomlplusplus cli11 fast_float
+      - run: brew install cmake ninja fmt range-v3 nlohmann-json yaml-cpp tomlplusplus cli11 fast_float libsodium utf8cpp
       - run: cmake --preset release -DBALLAST_TESTS=OFF
       - run: cmake --build build/release --target kubectl-ballast hfdb htidb hplan
       - name: Plan the samples

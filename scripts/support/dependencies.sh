@@ -5,7 +5,8 @@
 # Each entry is DEBIAN-PACKAGE=KIND:WHAT. The probe looks for the thing itself, so any source of it will do.
 library_packages=(libfmt-dev=header:fmt/format.h librange-v3-dev=header:range/v3/version.hpp
   nlohmann-json3-dev=header:nlohmann/json.hpp libyaml-cpp-dev=header:yaml-cpp/yaml.h libcurl4-openssl-dev=header:curl/curl.h
-  libcli11-dev=header:CLI/CLI.hpp libtomlplusplus-dev=header:toml++/toml.h zlib1g-dev=header:zlib.h)
+  libcli11-dev=header:CLI/CLI.hpp libtomlplusplus-dev=header:toml++/toml.h zlib1g-dev=header:zlib.h
+  libsodium-dev=header:sodium.h libutfcpp-dev=header:utf8.h)
 # toolchain.sh provides the compiler, CMake and Python.
 build_packages=(libc6-dev=header:stdio.h binutils=command:ar ninja-build=command:ninja "${library_packages[@]}")
 # These only make later builds faster.

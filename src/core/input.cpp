@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <utf8.h>
 #include <zlib.h>
 
 #include <algorithm>
@@ -13,6 +14,7 @@
 #include <charconv>
 #include <cstdint>
 #include <cstdlib>
+#include <iterator>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -69,9 +71,7 @@ std::optional<FileIdentity> stream_identity(const std::string& path) {
   return FileIdentity{status.st_dev, status.st_ino};
 }
 
-}  // namespace
-
-std::expected<std::string, FileError> read_input_raw(const std::string& path) {
+std::expected<std::string, FileError> read_once(const std::string& path) {
   const auto stream = stream_identity(path);
   if (!stream) return read_and_decode(path);
   static std::mutex mutex;
@@ -82,10 +82,44 @@ std::expected<std::string, FileError> read_input_raw(const std::string& path) {
   return known->second;
 }
 
-Result<std::string> read_input(const std::string& path) {
-  auto text = read_input_raw(path);
+constexpr std::string_view kNotText =
+    "the file is not UTF-8 text; decompress it, or convert it with iconv";
+
+Place place_after(std::string_view text) {
+  return {"", static_cast<std::size_t>(std::ranges::count(text, '\n')) + 1,
+          text.size() - (text.rfind('\n') + 1) + 1};
+}
+
+/// The cause of a FileError has no Place, so it names the end of the valid part in words.
+std::string not_text(std::string_view valid) {
+  const Place place = place_after(valid);
+  return fmt::format("line {}, column {}: {}", place.line, place.column, kNotText);
+}
+
+std::string_view valid_part(std::string_view text, InvalidBytes invalid) {
+  text = text.substr(0, text.find('\0'));
+  return invalid == InvalidBytes::Keep ? text : text.substr(0, first_invalid_utf8(text));
+}
+
+}  // namespace
+
+std::expected<std::string, FileError> read_input_raw(const std::string& path) {
+  auto text = read_once(path);
+  if (!text) return text;
+  const std::string_view valid = valid_part(*text, InvalidBytes::Reject);
+  if (valid.size() != text->size()) return rejected(not_text(valid));
+  return text;
+}
+
+Result<std::string> read_input(const std::string& path, InvalidBytes invalid) {
+  auto text = read_once(path);
   if (!text) return fail(describe_file_error(path, text.error()));
-  return std::move(*text);
+  const std::string_view valid = valid_part(*text, invalid);
+  if (valid.size() == text->size()) return std::move(*text);
+
+  Place place = place_after(valid);
+  place.file = path == "-" ? "standard input" : path;
+  return fail(std::string(kNotText), std::move(place));
 }
 
 namespace {
@@ -94,22 +128,9 @@ using namespace std::literals;
 using Decoded = std::expected<std::string, std::string>;
 
 constexpr std::string_view kGzipMagic = "\x1f\x8b";
+constexpr std::string_view kLittleEndianBom = "\xff\xfe";
+constexpr std::string_view kBigEndianBom = "\xfe\xff";
 constexpr std::string_view kUtf8Bom = "\xef\xbb\xbf";
-
-struct UnsupportedFormat {
-  std::string_view magic;
-  std::string_view cause;
-};
-
-constexpr auto kUnsupportedFormats = std::to_array<UnsupportedFormat>({
-    {"\xff\xfe\0\0"sv, "the file is UTF-32; save it as UTF-8"},
-    {"\0\0\xfe\xff"sv, "the file is UTF-32; save it as UTF-8"},
-    {"\xfd\x37zXZ", "the file is compressed with xz; decompress it first"},
-    {"\x28\xb5\x2f\xfd", "the file is compressed with zstd; decompress it first"},
-    {"BZh91AY&SY", "the file is compressed with bzip2; decompress it first"},
-    {"PK\x03\x04", "the file is a zip archive; extract it first"},
-    {kGzipMagic, "the file is compressed with gzip twice; decompress it first"},
-});
 
 /// Concatenated gzip members are one file, as they are for gunzip.
 Decoded gunzip(std::string bytes, std::size_t max_bytes) {
@@ -146,49 +167,25 @@ Decoded gunzip(std::string bytes, std::size_t max_bytes) {
   }
 }
 
-Decoded utf16_to_utf8(std::string_view bytes, bool is_big_endian) {
-  if (bytes.size() % 2 != 0) return std::unexpected("the UTF-16 text ends in half a character"s);
-  const auto unit = [&](std::size_t at) -> char32_t {
-    const char32_t first = static_cast<unsigned char>(bytes[at]);
-    const char32_t second = static_cast<unsigned char>(bytes[at + 1]);
-    return is_big_endian ? first << 8U | second : second << 8U | first;
-  };
-  std::string text;
-  text.reserve(bytes.size() / 2);
-  for (std::size_t at = 0; at < bytes.size(); at += 2) {
-    char32_t code = unit(at);
-    if ((code & 0xFC00U) == 0xD800U && at + 2 < bytes.size() &&
-        (unit(at + 2) & 0xFC00U) == 0xDC00U) {
-      at += 2;
-      code = 0x10000U + ((code & 0x3FFU) << 10U) + (unit(at) & 0x3FFU);
-    } else if ((code & 0xF800U) == 0xD800U) {
-      return std::unexpected(fmt::format("line {} of the UTF-16 text has an unpaired surrogate",
-                                         std::ranges::count(text, '\n') + 1));
-    }
-    append_utf8(text, code);
-  }
-  return text;
-}
-
-/// Without a byte order mark, UTF-16 shows itself by the zero bytes of its first ASCII characters.
-bool alternates_with_zeros(std::string_view bytes, std::size_t zero_parity) {
-  constexpr std::size_t kSample = 8;
-  if (bytes.size() < kSample) return false;
-  for (std::size_t i = 0; i < kSample; ++i) {
-    if ((bytes[i] == '\0') != (i % 2 == zero_parity)) return false;
-  }
-  return true;
-}
-
 Decoded to_utf8(std::string bytes) {
-  for (const auto& [magic, cause] : kUnsupportedFormats) {
-    if (bytes.starts_with(magic)) return std::unexpected(std::string(cause));
+  const bool is_big_endian = bytes.starts_with(kBigEndianBom);
+  if (!is_big_endian && !bytes.starts_with(kLittleEndianBom)) return bytes;
+
+  std::u16string units;
+  for (std::size_t at = kBigEndianBom.size(); at + 1 < bytes.size(); at += 2) {
+    const auto high = static_cast<unsigned char>(bytes[is_big_endian ? at : at + 1]);
+    const auto low = static_cast<unsigned char>(bytes[is_big_endian ? at + 1 : at]);
+    units += static_cast<char16_t>(high << 8U | low);
   }
-  if (bytes.starts_with("\xff\xfe") || alternates_with_zeros(bytes, 1))
-    return utf16_to_utf8(bytes, false);
-  if (bytes.starts_with("\xfe\xff") || alternates_with_zeros(bytes, 0))
-    return utf16_to_utf8(bytes, true);
-  return bytes;
+
+  std::string text;
+  try {
+    utf8::utf16to8(units.begin(), units.end(), std::back_inserter(text));
+  } catch (const utf8::exception&) {
+    return std::unexpected(not_text(text));
+  }
+  if (bytes.size() % 2 != 0) return std::unexpected(not_text(text));
+  return text;
 }
 
 /// Drops carriage returns before a line feed, and byte order marks at the start of any line, where

@@ -54,21 +54,10 @@ std::string shown_parts(const Parts& parts) {
   return result + ']';
 }
 
-/// Removes the first character. A lone surrogate from JSON is one character, as it is for htools,
-/// and any other invalid byte stands for itself.
+/// Removes the first character. An invalid byte stands for itself.
 char32_t take_code_point(std::string_view& text) {
-  const auto octet = [&](std::size_t at) -> char32_t {
-    return static_cast<unsigned char>(text[at]);
-  };
-  std::size_t length = utf8_sequence_length(text);
-  char32_t code = length == 0 ? octet(0) : utf8_decode(text);
-
-  if (text.size() >= 3 && octet(0) == 0xEDU && (octet(1) & 0xE0U) == 0xA0U &&
-      (octet(2) & 0xC0U) == 0x80U) {
-    code = 0xD000U | ((octet(1) & 0x3FU) << 6U) | (octet(2) & 0x3FU);
-    length = 3;
-  }
-
+  const std::size_t length = utf8_sequence_length(text);
+  const char32_t code = length == 0 ? static_cast<unsigned char>(text.front()) : utf8_decode(text);
   text.remove_prefix(std::max<std::size_t>(length, 1));
   return code;
 }

@@ -20,9 +20,6 @@ std::size_t utf8_sequence_length(std::string_view text);
 /// utf8_sequence_length(text) != 0.
 char32_t utf8_decode(std::string_view text);
 
-/// Precondition: `code` is at most U+10FFFF.
-void append_utf8(std::string& text, char32_t code);
-
 /// Offset of the first byte that is not part of a well-formed sequence; npos where all is well.
 std::size_t first_invalid_utf8(std::string_view text);
 

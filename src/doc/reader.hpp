@@ -12,6 +12,8 @@
 
 namespace ballast::doc {
 
+inline constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+
 /// The text of a file, without its byte order mark, and what error messages need from it.
 class Source {
  public:
@@ -38,8 +40,8 @@ class Source {
 /// Lines that no document of Kubernetes has (8 MiB): the YAML parser takes long for them.
 Status check_line_lengths(const Source& source);
 
-/// Invalid UTF-8 and characters that neither format may contain (control characters but tab and
-/// line breaks).
+/// Invalid UTF-8 and characters that YAML may not contain (control characters but tab and line
+/// breaks).
 Status check_characters(const Source& source);
 
 /// Finds duplicate keys as they come, in constant time once a map is large.

@@ -153,7 +153,7 @@ struct Named {
   /// A directory may have other files beside its manifests, so only a named one is reported.
   Status add_file(const std::string& path, bool is_named) {
     if (Status inside = options.compares() ? check_links(path) : Status(); !inside) return inside;
-    const auto text = read_input(path);
+    const auto text = read_input(path, is_named ? InvalidBytes::Reject : InvalidBytes::Keep);
     if (!text) return fail(text.error());
 
     const Chunk whole{*text, path == "-" ? "standard input" : path};

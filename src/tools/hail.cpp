@@ -68,15 +68,9 @@ OrExit<ganeti::Snapshot> choose_cluster(ganeti::IallocatorDocument& document,
   return std::move(document.snapshot);
 }
 
-Exit print_answer(const std::string& line, Output& output) {
-  // A lone surrogate cannot be written: what stands before it is.
-  const std::size_t bad = first_invalid_utf8(line);
-  output.say(std::string_view(line).substr(0, bad));
+void print_answer(const std::string& line, Output& output) {
+  output.say(line);
   output.flush();
-  if (bad == std::string::npos) return ballast::cli::kDone;
-  return output.fail(
-      fmt::format("{}: the response contains an unpaired surrogate, which cannot be encoded\n",
-                  output.program()));
 }
 
 Exit finish(const ganeti::Snapshot& snapshot, const HailSettings& settings,
@@ -169,10 +163,10 @@ Exit answer(ganeti::Snapshot& snapshot, const ganeti::Request& request,
   ganeti::AllocatorAnswer found = ganeti::answer_request(snapshot.cluster, snapshot.state, request,
                                                          allocator_options(settings));
   if (found.dies_at_key && settings.tool.always_answer) {
-    return print_answer(
-        refusal_line(fmt::format("node or instance number {} is needed and does not exist",
-                                 *found.dies_at_key)),
-        output);
+    print_answer(refusal_line(fmt::format("node or instance number {} is needed and does not exist",
+                                          *found.dies_at_key)),
+                 output);
+    return ballast::cli::kDone;
   }
   if (found.dies_at_key) {
     return output.fail(
@@ -184,8 +178,7 @@ Exit answer(ganeti::Snapshot& snapshot, const ganeti::Request& request,
   const auto planned = write_answer_plan(wish, settings, snapshot, request, found, output);
   if (!planned) return planned.error();
   add_storage_info(found, snapshot, request, staleness);
-  const Exit printed = print_answer(answer_line(snapshot.cluster, found), output);
-  if (printed != ballast::cli::kDone) return printed;
+  print_answer(answer_line(snapshot.cluster, found), output);
   const Exit finished = finish(snapshot, settings, found, output);
   return finished == ballast::cli::kDone ? *planned : finished;
 }

@@ -6,7 +6,6 @@
 #include <optional>
 
 #include "core/terminal_text.hpp"
-#include "ganeti/backend/json.hpp"
 #include "ganeti/backend/rapi.hpp"
 #include "ganeti/backend/storage_query.hpp"
 #include "ganeti/backend/text.hpp"
@@ -47,7 +46,7 @@ class Scanner {
     if (!client) return dies(client.error(), luxi_hint(settings_.source));
     auto answers = fetch_luxi(*client, settings_.load.ignore_storage);
     if (!answers) return dies(answers.error());
-    auto snapshot = read_luxi(std::move(*answers), settings_.load.ignore_storage);
+    auto snapshot = read_luxi(*answers, settings_.load.ignore_storage);
     return finish(std::string(kLocal), std::move(snapshot), [&](const ganeti::Cluster& cluster) {
       return query_storage(*client, cluster,
                            std::chrono::seconds(settings_.source.timeout_seconds));
@@ -58,8 +57,6 @@ class Scanner {
     const auto& options = rapi_options_once();
     auto snapshot = options ? load_rapi(address, *options, settings_.load)
                             : Result<Snapshot>(fail(options.error()));
-    if (!snapshot && snapshot.error().message.ends_with(ganeti::json::kBadBytes))
-      return dies(snapshot.error());
     return finish(
         shown_address(address), std::move(snapshot),
         [&](const ganeti::Cluster& cluster) -> Result<ganeti::StorageFacts> {

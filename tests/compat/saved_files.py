@@ -34,21 +34,22 @@ FORMS = {
     "a UTF-8 byte order mark": lambda text: ("\ufeff" + text).encode(),
     "CRLF": lambda text: text.replace("\n", "\r\n").encode(),
     "UTF-16 from PowerShell": powershell,
-    "big-endian UTF-16 without a mark": lambda text: text.encode("utf-16-be"),
+    "big-endian UTF-16": lambda text: ("\ufeff" + text).encode("utf-16-be"),
     "trailing blank lines": lambda text: (text + "\n \n\n").encode(),
     "trailing spaces": lambda text: text.replace("\n", " \n").encode(),
     "gzip in two members": lambda text: gzip.compress(powershell(text)[:100]) + gzip.compress(powershell(text)[100:]),
 }
 
-# A word that the error must contain: (the file, a prefix of the command).
-REJECTED = {
-    "truncated": (gzip.compress(b"x" * 1000)[:-9], ""),
-    "xz": (b"\xfd7zXZ\0", ""),
-    "UTF-32": ("a: b\n".encode("utf-32"), ""),
-    "surrogate": (b"\xff\xfea\0\0\xd8b\0", ""),
-    "input limit of 1 MiB": (b"\n" * (2**20 + 1), "BALLAST_MAX_INPUT_MIB=1"),
-    "decompressed file exceeds": (gzip.compress(b"\n" * (2**20 + 1)), "BALLAST_MAX_INPUT_MIB=1"),
-}
+# Words that the error must contain, the file, and a prefix of the command.
+REJECTED = [
+    ("truncated", gzip.compress(b"x" * 1000)[:-9], ""),
+    ("not UTF-8 text", "a: b\n".encode("utf-16-le"), ""),
+    ("not UTF-8 text", "a: b\n".encode("utf-32"), ""),
+    ("not UTF-8 text", b"\xfd7zXZ\0", ""),
+    ("line 2, column 1: the file is not UTF-8 text", b"\xff\xfe\n\0\0\xd8b\0", ""),
+    ("input limit of 1 MiB", b"\n" * (2**20 + 1), "BALLAST_MAX_INPUT_MIB=1"),
+    ("decompressed file exceeds", gzip.compress(b"\n" * (2**20 + 1)), "BALLAST_MAX_INPUT_MIB=1"),
+]
 
 
 def problems_of(run, directory, file, command):
@@ -64,10 +65,12 @@ def problems_of(run, directory, file, command):
         yield f"{file}: the clean file fails: {clean.stderr}"
     results = {"a pipe": run(command.format("<(cat copy)"))} if "CONFIG" not in command else {}
     results |= {form: result(convert(text)) for form, convert in FORMS.items()}
+    if "CONFIG" in command:
+        results["a comment in Latin-1"] = result(b"# caf\xe9\n" + text.encode())
     for form, done in results.items():
         if (done.returncode, done.stdout) != (0, clean.stdout):
             yield f"{file} with {form}: status {done.returncode}, other output: {done.stderr}"
-    for cause, (content, prefix) in REJECTED.items():
+    for cause, content, prefix in REJECTED:
         done = result(content, prefix)
         if done.returncode == 0 or not any(cause in line and "copy" in line for line in done.stderr.splitlines()):
             yield f"{file}: no error names the file and {cause!r}: status {done.returncode}, {done.stderr}"

@@ -70,7 +70,7 @@ def request(**changes):
 bomb("a request of many nodes", "hail @f", 0, '"success":false', f=request(required_nodes=BIG))
 bomb("a request of much memory", "hail @f", 0, '"success":false', f=request(memory=2 ** 63 - 1))
 bomb("a request of many CPUs", "hail @f", 0, '"success":false', f=request(vcpus=2 ** 63 - 1))
-bomb("an exponent in a request", "hail @f", 0, "", f=request(memory=0).replace('"memory": 0', '"memory": 1e999999999'))
+bomb("an exponent in a request", "hail @f", 1, "the number is too large", f=request(memory=0).replace('"memory": 0', '"memory": 1e999999999'))
 bomb("a fraction in a request", "hail @f", 0, "", f=request(memory=0).replace('"memory": 0', '"memory": 1e-999999999'))
 bomb("a small exponent in the load", "hail @f", 0, "", f=request(memory=0).replace('"vcpu-ratio": 4.0', '"vcpu-ratio": 1e-999999999'))
 bomb("brackets", "hail @f", 1, "", f="[" * 3_000_000)

@@ -94,7 +94,7 @@ class Archives(unittest.TestCase):
     def test_licenses_are_complete(self):
         licenses = self.unpack("amd64") / "licenses"
         names = {file.name for file in licenses.iterdir()}
-        self.assertLessEqual({"glibc.txt", "libstdc++-and-libgcc.txt", "libfmt.txt", "libyaml-cpp.txt", "zlib1g.txt"}, names)
+        self.assertLessEqual({"glibc.txt", "libstdc++-and-libgcc.txt", "libfmt.txt", "libyaml-cpp.txt", "zlib1g.txt", "libsodium.txt", "libutfcpp.txt"}, names)
         for file in licenses.glob("*.txt"):
             self.assertLessEqual(set(re.findall(r"/usr/share/common-licenses/([\w.-]*\w)", file.read_text())), names, file.name)
 

@@ -78,15 +78,6 @@ def silent():
     return listener, "127.0.0.1:%d" % listener.getsockname()[1]
 
 
-def check_unusable_libcurl(checks):
-    """Only a request needs libcurl. The loader stops at an empty file with the library's name."""
-    for name in ("libcurl.so.4", "libcurl-gnutls.so.4"):
-        (checks.work / name).touch()
-    with servers.web(good) as address:
-        checks.expect("an unusable libcurl", checks.run("hinfo", "-m", f"http://{address}", LD_LIBRARY_PATH=str(checks.work)), 1,
-                      f"{FAILED}Curl error for 'http://{address}/2/groups?bulk=1', error CurlFailedInit ({checks.work}/libcurl.so.4: ...")
-
-
 def check_remote_api(checks):
     with servers.web(good) as address:
         done = checks.run("hinfo", "-m", "http://" + address)
@@ -104,7 +95,7 @@ def check_remote_api(checks):
             checks.curl(what, "http://" + address, name)
     with servers.web(redirect) as address:
         checks.expect("a redirect is not followed", checks.run("hinfo", "-m", "http://" + address), 1,
-                      f"{FAILED}Parsing group data: Invalid JSON: ...")
+                      f"{FAILED}Parsing group data: line 1, column 1: invalid JSON: ...")
     with servers.web(cut_json) as address:
         checks.expect("JSON that ends too early", checks.run("hinfo", "-m", "http://" + address), 1, f"{FAILED}Parsing group data: ...")
     listener, address = silent()
@@ -147,13 +138,15 @@ def check_socket(checks):
     told(lambda _: b"", "time-out", "user error (Timeout in reading a response)", 1, "--timeout=1")
     told(lambda _: b'{"success": tr', "half an answer, then silence", "user error (Timeout in reading a response)", 1, "--timeout=1")
     told(lambda _: b"\x03", "an empty answer",
-         "Unhandled Ganeti error: Parsing LUXI response: Invalid JSON: a JSON text a serialized object or array at the top level.")
+         "Unhandled Ganeti error: Parsing LUXI response: line 1, column 1: invalid JSON: unexpected end of input; expected '[', '{', or a literal")
     told(lambda _: b'{"a": "\xff"}\x03', "bytes that are no text",
+         "Unhandled Ganeti error: Parsing LUXI response: line 1, column 8: invalid JSON: invalid string: ill-formed UTF-8 byte")
+    told(lambda _: '{"a": "\ufffd"}\x03'.encode(), "a replacement character",
          "Unhandled Ganeti error: Failed to decode UTF-8, detected replacement char after decoding")
     told(lambda _: servers.encoded({"success": True}), "no result",
          "Unhandled Ganeti error: key 'result' not found, object contains only [\"success\"]")
     told(lambda _: servers.encoded({"success": True, "result": {"data": [[[0, "n"]]]}}), "another version's fields",
-         "Invalid group query result: [(JSRational False (0 % 1),JSString (JSONString {fromJSString = \"n\"}))]")
+         "Invalid group query result: [[0, \"n\"]]")
     told(lambda _: servers.encoded({"success": False, "result": ["LuxiError", ["wrong version"]]}), "an exception",
          'Unhandled exception: LuxiError "wrong version"')
     told(lambda _: servers.encoded({"success": False, "result": ["OpPrereqError", ["no", "wrong_state"]]}), "an exception with a code",
@@ -200,7 +193,7 @@ def main():
     args = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="servers-") as folder:
         checks = Checks(args.bin.resolve(), pathlib.Path(folder))
-        for check in (check_unusable_libcurl, check_remote_api, check_certificates, check_socket, check_daemons):
+        for check in (check_remote_api, check_certificates, check_socket, check_daemons):
             check(checks)
     print(f"{checks.problems} problems")
     return 1 if checks.problems else 0

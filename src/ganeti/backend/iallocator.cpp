@@ -162,11 +162,11 @@ void note_tags(Value request, std::vector<std::string>& symbols) {
 
 }  // namespace
 
-Result<IallocatorDocument> read_iallocator(std::string text, const IallocatorOptions& options) {
-  auto document = json::Document::parse(std::move(text));
+Result<IallocatorDocument> read_iallocator(std::string_view text,
+                                           const IallocatorOptions& options) {
+  auto document = json::Document::parse(text);
   constexpr std::string_view kPrefix = "Parsing input IAllocator message: ";
   if (!document) {
-    if (document.error().message == json::kBadBytes) return fail(document.error());
     return fail(std::string(kPrefix) + document.error().message, document.error().place);
   }
   if (const auto object = json::to_object((*document)->root()); !object) {

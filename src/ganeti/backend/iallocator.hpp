@@ -35,6 +35,6 @@ struct IallocatorDocument {
 
 /// Errors in the reference's words; those about storage, which it does not have, name the key and
 /// the value. A null total_disk or free_disk is read as 0. Only a syntax error has a line.
-Result<IallocatorDocument> read_iallocator(std::string text, const IallocatorOptions& options);
+Result<IallocatorDocument> read_iallocator(std::string_view text, const IallocatorOptions& options);
 
 }  // namespace ballast::ganeti

@@ -4,8 +4,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <cstdlib>
-#include <limits>
 
 #include "core/json_writer.hpp"
 #include "core/numbers.hpp"
@@ -14,41 +12,6 @@
 
 namespace ballast::ganeti::json {
 namespace {
-
-char escaped_character(char c) {
-  switch (c) {
-    case 'b':
-      return '\b';
-    case 'f':
-      return '\f';
-    case 'n':
-      return '\n';
-    case 'r':
-      return '\r';
-    case 't':
-      return '\t';
-    default:
-      return c;
-  }
-}
-
-std::string unescaped(std::string_view raw) {
-  std::string text;
-  text.reserve(raw.size());
-  for (std::size_t i = 0; i < raw.size(); ++i) {
-    if (raw[i] != '\\') {
-      text += raw[i];
-    } else if (raw[++i] == 'u') {
-      unsigned code = 0;
-      std::from_chars(raw.data() + i + 1, raw.data() + i + 5, code, 16);
-      append_utf8(text, code);
-      i += 4;
-    } else {
-      text += escaped_character(raw[i]);
-    }
-  }
-  return text;
-}
 
 std::uint64_t modulo_word(std::string_view digits) {
   std::uint64_t value = 0;
@@ -80,10 +43,7 @@ std::int64_t rounded_modulo(const Decimal& number) {
 }
 
 bool is_one_character(Value value) {
-  if (!value.is(Kind::String)) return false;
-  const std::string text = value.text();
-  return utf8_length(text) == 1 ||
-         (text.size() == 3 && first_invalid_utf8(text) == 0);  // or a surrogate
+  return value.is(Kind::String) && utf8_length(value.raw()) == 1;
 }
 
 }  // namespace
@@ -98,32 +58,18 @@ std::uint32_t Value::size() const {
 std::string_view Value::raw() const {
   const Entry& entry = document_->tape_[at_];
   if (entry.kind != Kind::Number && entry.kind != Kind::String) return {};
-  return std::string_view(document_->text_).substr(entry.begin, entry.length);
-}
-
-std::string Value::text() const {
-  return document_->tape_[at_].has_escapes ? unescaped(raw()) : std::string(raw());
-}
-
-bool Value::text_equals(std::string_view other) const {
-  return document_->tape_[at_].has_escapes ? unescaped(raw()) == other : raw() == other;
+  return std::string_view(document_->scalars_).substr(entry.begin, entry.length);
 }
 
 Value Value::after() const { return {document_, document_->tape_[at_].next}; }
 
 [[gnu::flatten]] Value Value::member(std::string_view key) const {
   const Entry* tape = document_->tape_.data();
-  const char* text = document_->text_.data();
+  const char* text = document_->scalars_.data();
   std::uint32_t at = at_ + 1;
   for (std::uint32_t left = size(); left > 0; --left, at = tape[at + 1].next) {
     const Entry& entry = tape[at];
-    if (!entry.has_escapes &&
-        (entry.length != key.size() || (!key.empty() && text[entry.begin] != key[0])))
-      continue;
-    const bool is_it = entry.has_escapes
-                           ? Value(document_, at).text_equals(key)
-                           : std::string_view(text + entry.begin, entry.length) == key;
-    if (is_it) return {document_, at + 1};
+    if (std::string_view(text + entry.begin, entry.length) == key) return {document_, at + 1};
   }
   return {};
 }
@@ -141,11 +87,8 @@ Result<double> to_double(Value value) {
   if (!value.is(Kind::Number)) return fail("Unable to read Double");
   const std::string_view raw = value.raw();
   double result = 0;
-  if (number_from_chars(raw.data(), raw.data() + raw.size(), result).ec ==
-      std::errc::result_out_of_range) {
-    result =
-        std::strtod(std::string(raw).c_str(), nullptr);  // infinite, or as near to 0 as it gets
-  }
+  // The parser rejects a number that is too large, and one that is too small leaves the zero.
+  number_from_chars(raw.data(), raw.data() + raw.size(), result);
   return result == 0 ? 0 : result;  // an exact zero has no sign
 }
 
@@ -216,126 +159,6 @@ Error at_key(std::string_view key, Error error) {
 }
 
 // A value as the reference's own error messages show it.
-
-namespace {
-
-/// Beyond this exponent the number is shown as it was written.
-constexpr std::int64_t kMostShownExponent = 1000;
-
-/// digits / divisor where that leaves no rest; one digit at a time.
-bool divide(std::string& digits, int divisor) {
-  std::string quotient;
-  int rest = 0;
-  for (const char c : digits) {
-    rest = rest * 10 + (c - '0');
-    quotient += static_cast<char>('0' + rest / divisor);
-    rest %= divisor;
-  }
-  if (rest != 0) return false;
-  quotient.erase(0, std::min(quotient.find_first_not_of('0'), quotient.size() - 1));
-  digits = std::move(quotient);
-  return true;
-}
-
-void multiply(std::string& digits, int factor) {
-  int carry = 0;
-  for (auto digit = digits.rbegin(); digit != digits.rend(); ++digit) {
-    const int value = (*digit - '0') * factor + carry;
-    *digit = static_cast<char>('0' + value % 10);
-    carry = value / 10;
-  }
-  if (carry > 0) digits.insert(digits.begin(), static_cast<char>('0' + carry));
-}
-
-/// "3 % 2" for 1.5
-std::string fraction(std::string_view raw) {
-  Decimal number = decimal_of(raw);
-  if (number.digits.empty()) return "0 % 1";
-  if (std::abs(number.exponent) > kMostShownExponent) return std::string(raw);
-  std::string denominator = "1";
-  if (number.exponent >= 0) {
-    number.digits.append(static_cast<std::size_t>(number.exponent), '0');
-  } else {
-    for (const int prime : {2, 5}) {
-      std::int64_t power = -number.exponent;
-      while (power > 0 && divide(number.digits, prime)) --power;
-      for (; power > 0; --power) multiply(denominator, prime);
-    }
-  }
-  const std::string numerator = number.is_negative ? "(-" + number.digits + ")" : number.digits;
-  return numerator + " % " + denominator;
-}
-
-std::string opening_of(Value container) {
-  return container.is(Kind::Array) ? "JSArray [" : "JSObject (JSONObject {fromJSObject = [";
-}
-
-std::string scalar(Value value) {
-  switch (value.kind()) {
-    case Kind::True:
-      return "JSBool True";
-    case Kind::False:
-      return "JSBool False";
-    case Kind::Number:
-      return "JSRational False (" + fraction(value.raw()) + ")";
-    case Kind::String:
-      return "JSString (JSONString {fromJSString = " + shown_string(value.text()) + "})";
-    default:
-      return "JSNull";
-  }
-}
-
-/// An open container and what is still to be written of it.
-struct Frame {
-  Value at;
-  std::uint32_t left;
-  bool is_object;
-};
-
-}  // namespace
-
-std::optional<std::string> shown_fraction(Value number) {
-  if (decimal_of(number.raw()).exponent >= 0) return std::nullopt;
-  std::string shown = fraction(number.raw());
-  if (shown.ends_with(" % 1")) return std::nullopt;
-  return shown;
-}
-
-std::string internal(Value value) {
-  std::string result;
-  std::vector<Frame> open;
-  const auto write = [&](Value one) {
-    if (!one.is(Kind::Array) && !one.is(Kind::Object)) {
-      result += scalar(one);
-      return;
-    }
-    result += opening_of(one);
-    open.push_back({one.first(), one.size(), one.is(Kind::Object)});
-  };
-  write(value);
-  while (!open.empty()) {
-    Frame& frame = open.back();
-    if (frame.left == 0) {
-      result += frame.is_object ? "]})" : "]";
-      open.pop_back();
-      if (!open.empty() && open.back().is_object) result += ')';
-      continue;
-    }
-    if (result.back() != '[') result += ',';
-    --frame.left;
-    Value item = frame.at;
-    const bool is_member = frame.is_object;
-    if (is_member) {
-      result += '(' + shown_string(item.text()) + ',';
-      item = item.after();
-    }
-    frame.at = item.after();
-    const std::size_t depth = open.size();
-    write(item);
-    if (is_member && open.size() == depth) result += ')';
-  }
-  return result;
-}
 
 namespace {
 

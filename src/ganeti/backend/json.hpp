@@ -13,21 +13,18 @@
 
 namespace ballast::ganeti::json {
 
-// JSON as the reference reads it, quirks and error texts included, on a flat tape instead of a tree
-// of nodes. (A top level must be an object or an array, numbers are exact, duplicate members stay,
-// surrogates are not combined.)
+// JSON on a flat tape instead of a tree of nodes, because hail spends most of its time on reading
+// its request. As in htools, numbers are exact, and the first of two equal keys wins.
 
 enum class Kind : std::uint8_t { Null, False, True, Number, String, Array, Object };
 
 /// One token. Containers are followed by their content; an object's content is key, value, key,
 /// value, ...
 struct Entry {
-  std::uint32_t begin = 0;  ///< offset in the text; strings: behind the quote
-  std::uint32_t length =
-      0;  ///< bytes; strings: without quotes; containers: number of elements or members
-  std::uint32_t next = 0;  ///< index behind this value and its content
+  std::uint32_t begin = 0;   ///< of a number or string: its offset in the document's scalars
+  std::uint32_t length = 0;  ///< its bytes; of a container: its elements or members
+  std::uint32_t next = 0;    ///< index behind this value and its content
   Kind kind = Kind::Null;
-  bool has_escapes = false;  ///< strings only
 };
 
 class Document;
@@ -42,12 +39,9 @@ class Value {
   [[nodiscard]] bool is(Kind wanted) const { return kind() == wanted; }
   /// Elements or members; 0 for anything else.
   [[nodiscard]] std::uint32_t size() const;
-  /// The bytes of the number or string as written (no escapes resolved); empty for anything else.
+  /// The digits of a number or the text of a string; empty for anything else.
   [[nodiscard]] std::string_view raw() const;
-  /// String with escapes resolved. A surrogate becomes the three bytes of its own code point, which
-  /// no valid text contains.
-  [[nodiscard]] std::string text() const;
-  [[nodiscard]] bool text_equals(std::string_view other) const;
+  [[nodiscard]] std::string text() const { return std::string(raw()); }
   /// First member with that key, or nothing (is_missing). Precondition: an object.
   [[nodiscard]] Value member(std::string_view key) const;
   [[nodiscard]] bool is_missing() const { return document_ == nullptr; }
@@ -61,19 +55,16 @@ class Value {
   std::uint32_t at_ = 0;
 };
 
-/// The message for a document that is not UTF-8; the reference dies there with words of its own.
-inline constexpr std::string_view kBadBytes =
-    "hGetContents: invalid argument (invalid byte sequence)";
-
 class Document {
  public:
-  /// Errors in the reference's words, without any prefix. `text` is kept.
-  static Result<std::unique_ptr<Document>> parse(std::string text);
+  /// An error has a line and a column, but no file.
+  static Result<std::unique_ptr<Document>> parse(std::string_view text);
   [[nodiscard]] Value root() const { return {this, 0}; }
 
  private:
   friend class Value;
-  std::string text_;
+  friend class TapeWriter;
+  std::string scalars_;
   std::vector<Entry> tape_;
 };
 
@@ -91,12 +82,9 @@ Result<Value> to_list(Value value);    ///< "Unable to read list"
 std::string shown_keys(Value object);
 /// The reference's pretty form, unwrapped: [1, 2], {"a": 1}.
 std::string pretty(Value value);
-/// The reference's internal notation, which some of its messages show: JSArray [JSRational False (3
-/// % 2),JSNull].
-std::string internal(Value value);
-/// A number as the reference shows it where a whole one is asked for: 3 % 2; none where it is
-/// whole.
-std::optional<std::string> shown_fraction(Value number);
+
+/// "line 3, column 7: MESSAGE" for an error of Document::parse, if no file can be named.
+std::string with_position(const Error& error);
 
 /// The value of a key: "key 'k' not found, object contains only [...]".
 Result<Value> required(Value object, std::string_view key);

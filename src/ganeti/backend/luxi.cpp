@@ -62,8 +62,8 @@ namespace {
 
 /// Reads each row of a query's answer.
 template <class Read>
-Status read_rows(std::string answer, Read read) {
-  const auto reply = parse_luxi_reply(std::move(answer));
+Status read_rows(std::string_view answer, Read read) {
+  const auto reply = parse_luxi_reply(answer);
   if (!reply) return fail(reply.error());
   const auto rows = luxi_rows(reply->result);
   if (!rows) return fail(rows.error());
@@ -75,20 +75,19 @@ Status read_rows(std::string answer, Read read) {
 
 }  // namespace
 
-Result<Snapshot> read_luxi(LuxiAnswers answers, bool ignore_storage) {
+Result<Snapshot> read_luxi(const LuxiAnswers& answers, bool ignore_storage) {
   LuxiReader reader(ignore_storage);
-  Status status = read_rows(std::move(answers.groups),
-                            [&](const LuxiRow& row) { return reader.read_group(row); });
+  Status status =
+      read_rows(answers.groups, [&](const LuxiRow& row) { return reader.read_group(row); });
   if (status) {
-    status = read_rows(std::move(answers.nodes),
-                       [&](const LuxiRow& row) { return reader.read_node(row); });
+    status = read_rows(answers.nodes, [&](const LuxiRow& row) { return reader.read_node(row); });
   }
   if (status) {
-    status = read_rows(std::move(answers.instances),
-                       [&](const LuxiRow& row) { return reader.read_instance(row); });
+    status =
+        read_rows(answers.instances, [&](const LuxiRow& row) { return reader.read_instance(row); });
   }
   if (!status) return fail(std::move(status.error()));
-  const auto cluster = parse_luxi_reply(std::move(answers.cluster));
+  const auto cluster = parse_luxi_reply(answers.cluster);
   if (!cluster) return fail(cluster.error());
   status = reader.read_cluster(cluster->result);
   if (!status) return fail(std::move(status.error()));
@@ -169,7 +168,7 @@ struct Cells {
 /// fields at its end.
 Status start_row(const Cells& cells, std::string_view what, std::size_t extra, std::string& name) {
   if (cells.row.size() > cells.fields.size() || cells.row.size() < cells.fields.size() - extra)
-    return fail(fmt::format("Invalid {} query result: {}", what, internal(cells.row)));
+    return fail(fmt::format("Invalid {} query result: {}", what, row_text(cells.row)));
   auto found = cells.all().bare(cells.index("name"), json::to_string);
   if (!found) return fail(fmt::format("Parsing new {}: {}", what, found.error().message));
   name = std::move(*found);

@@ -26,6 +26,6 @@ Result<LuxiAnswers> fetch_luxi(LuxiClient& client, bool ignore_storage);
 
 /// Errors in the reference's words; the first of groups, nodes, instances, cluster information,
 /// master counts.
-Result<Snapshot> read_luxi(LuxiAnswers answers, bool ignore_storage);
+Result<Snapshot> read_luxi(const LuxiAnswers& answers, bool ignore_storage);
 
 }  // namespace ballast::ganeti

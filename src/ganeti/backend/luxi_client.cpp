@@ -18,6 +18,7 @@
 #include <string_view>
 #include <utility>
 
+#include "core/collect.hpp"
 #include "core/contains.hpp"
 #include "core/strings.hpp"
 #include "ganeti/backend/json.hpp"
@@ -179,12 +180,12 @@ std::string unconvertible(Value value, std::string_view message) {
 
 Result<LuxiRow> row_of(Value value) {
   if (!value.is(Kind::Array))
-    return fail("Invalid query row result, expected array but got " + json::internal(value));
+    return fail("Invalid query row result, expected array but got " + json::pretty(value));
   LuxiRow row;
   Value cell = value.first();
   for (std::uint32_t left = value.size(); left > 0; --left, cell = cell.after()) {
     if (!cell.is(Kind::Array) || cell.size() != 2) {
-      return fail("Invalid query field, expected (status, value) but got " + json::internal(cell));
+      return fail("Invalid query field, expected (status, value) but got " + json::pretty(cell));
     }
     row.push_back({cell.first(), cell.first().after()});
   }
@@ -193,14 +194,13 @@ Result<LuxiRow> row_of(Value value) {
 
 }  // namespace
 
-Result<LuxiReply> parse_luxi_reply(std::string answer) {
+Result<LuxiReply> parse_luxi_reply(std::string_view answer) {
   if (answer.find(kReplacement) != std::string::npos)
     return fail(std::string(kUnhandled) + std::string(kUndecodable));
-  auto document = json::Document::parse(std::move(answer));
+  auto document = json::Document::parse(answer);
   if (!document) {
-    if (document.error().message == json::kBadBytes)
-      return fail(std::string(kUnhandled) + std::string(kUndecodable));
-    return fail(fmt::format("{}Parsing LUXI response: {}", kUnhandled, document.error().message));
+    return fail(fmt::format("{}Parsing LUXI response: {}", kUnhandled,
+                            json::with_position(document.error())));
   }
   const auto object = json::to_object((*document)->root());
   if (!object) {
@@ -216,11 +216,11 @@ Result<LuxiReply> parse_luxi_reply(std::string answer) {
 
 Result<std::vector<LuxiRow>> luxi_rows(Value result) {
   if (!result.is(Kind::Object))
-    return fail("Invalid input, expected dict entry but got " + json::internal(result));
+    return fail("Invalid input, expected dict entry but got " + json::pretty(result));
   const auto data = json::required(result, "data");
   if (!data) return fail(data.error());
   if (!data->is(Kind::Array))
-    return fail("Invalid query result, expected array but got " + json::internal(*data));
+    return fail("Invalid query result, expected array but got " + json::pretty(*data));
   std::vector<LuxiRow> rows;
   Value element = data->first();
   for (std::uint32_t left = data->size(); left > 0; --left, element = element.after()) {
@@ -231,13 +231,11 @@ Result<std::vector<LuxiRow>> luxi_rows(Value result) {
   return rows;
 }
 
-std::string internal(const LuxiRow& row) {
-  std::string text = "[";
-  for (const LuxiCell& cell : row) {
-    if (text.size() > 1) text += ',';
-    text += '(' + json::internal(cell.status) + ',' + json::internal(cell.value) + ')';
-  }
-  return text + ']';
+std::string row_text(const LuxiRow& row) {
+  const auto cell_text = [](const LuxiCell& cell) {
+    return fmt::format("[{}, {}]", json::pretty(cell.status), json::pretty(cell.value));
+  };
+  return fmt::format("[{}]", joined(row, ", ", cell_text));
 }
 
 Status LuxiFields::check(std::size_t index) const {

@@ -60,7 +60,7 @@ struct LuxiReply {
 };
 
 /// Errors in the reference's words, for transport, form and the master's own exceptions.
-Result<LuxiReply> parse_luxi_reply(std::string answer);
+Result<LuxiReply> parse_luxi_reply(std::string_view answer);
 
 struct LuxiCell {
   json::Value status;
@@ -71,8 +71,8 @@ using LuxiRow = std::vector<LuxiCell>;
 /// The rows of a query's result; each is a list of (status, value) pairs.
 Result<std::vector<LuxiRow>> luxi_rows(json::Value result);
 
-/// A row in the reference's internal notation.
-std::string internal(const LuxiRow& row);
+/// A row as JSON, for a message.
+std::string row_text(const LuxiRow& row);
 
 /// The fields of one row, in the order of the request. Errors begin with the owner's name and the
 /// attribute's.

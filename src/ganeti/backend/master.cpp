@@ -160,7 +160,7 @@ Result<ballast::Value> LuxiMaster::ask(std::string_view method, std::string_view
         client ? client->call(request_text(method, arguments)) : fail(client.error());
     if (!response && backoff.elapsed() < kReconnectLimit) continue;
     if (!response) return fail(response.error());
-    const auto reply = parse_luxi_reply(std::move(*response));
+    const auto reply = parse_luxi_reply(*response);
     if (!reply) return fail(reply.error());
     return tree_of(reply->result);
   }
@@ -249,7 +249,7 @@ Result<std::vector<std::int64_t>> LuxiMaster::submit(const std::vector<std::stri
                 ". The master may have accepted the jobs, and they may be running; see gnt-job "
                 "list");
   }
-  const auto reply = parse_luxi_reply(std::move(*response));
+  const auto reply = parse_luxi_reply(*response);
   if (!reply) return fail(reply.error());
   const ballast::Value table = tree_of(reply->result);
   std::vector<std::int64_t> ids;

@@ -26,12 +26,12 @@ struct Report {
 
 Result<std::string> to_version(Value value) {
   if (value.is(Kind::String)) return value.text();
-  return fail("Invalid JSON value " + json::internal(value) + " for type DCVersion");
+  return fail("Invalid JSON value " + json::pretty(value) + " for type DCVersion");
 }
 
 Result<std::string> to_category(Value value) {
   if (!value.is(Kind::String))
-    return fail("Invalid JSON value " + json::internal(value) + " for type DCCategory");
+    return fail("Invalid JSON value " + json::pretty(value) + " for type DCCategory");
   constexpr std::array<std::string_view, 4> kKnown{"instance", "storage", "daemon", "hypervisor"};
   std::string name = value.text();
   if (!contains(kKnown, name))
@@ -40,14 +40,10 @@ Result<std::string> to_category(Value value) {
 }
 
 Result<std::int64_t> to_kind(Value value) {
-  if (!value.is(Kind::Number))
-    return fail("Invalid JSON value " + json::internal(value) + " for type DCKind");
-  if (const auto fraction = json::shown_fraction(value))
-    return fail("Invalid JSON value " + *fraction + " for type DCKind");
-  const std::int64_t kind = *json::to_int(value);
-  if (kind != 0 && kind != 1)
-    return fail("Invalid JSON value " + std::to_string(kind) + " for type DCKind");
-  return kind;
+  const Result<double> kind = json::to_double(value);
+  if (kind != 0.0 && kind != 1.0)
+    return fail("Invalid JSON value " + json::pretty(value) + " for type DCKind");
+  return json::to_int(value);
 }
 
 Result<std::int64_t> to_integer(Value value) {
@@ -111,12 +107,11 @@ std::string_view name_of(Collector collector) {
   return collector == Collector::CpuAverage ? "cpu-avg-load" : "xen-cpu-avg-load";
 }
 
-Result<Measurements> read_monitoring_file(std::string text, Collector collector) {
+Result<Measurements> read_monitoring_file(std::string_view text, Collector collector) {
   constexpr std::string_view kPrefix = "Parsing MonD's answer: ";
-  const auto document = json::Document::parse(std::move(text));
+  const auto document = json::Document::parse(text);
   if (!document) {
-    if (document.error().message == json::kBadBytes) return fail(document.error());
-    return fail(std::string(kPrefix) + document.error().message);
+    return fail(std::string(kPrefix) + json::with_position(document.error()));
   }
   const auto entries = json::list_of(json::to_object)((*document)->root());
   if (!entries) return fail(std::string(kPrefix) + entries.error().message);
@@ -141,8 +136,8 @@ Result<Measurements> read_monitoring_file(std::string text, Collector collector)
   return measurements;
 }
 
-std::optional<Measurement> read_monitoring_answer(std::string body, Collector collector) {
-  const auto document = json::Document::parse(std::move(body));
+std::optional<Measurement> read_monitoring_answer(std::string_view body, Collector collector) {
+  const auto document = json::Document::parse(body);
   if (!document) return std::nullopt;
   const auto report = to_report((*document)->root());
   return report ? to_measurement(report->data, collector) : std::nullopt;
@@ -157,7 +152,7 @@ Measurements fetch_measurements(const Cluster& cluster, Collector collector,
     const std::string url =
         url_part(node.name) + ":1815/1/report/default/" + std::string(name_of(collector));
     auto body = http_get(url, options);
-    auto usable = body ? read_monitoring_answer(std::move(*body), collector) : std::nullopt;
+    auto usable = body ? read_monitoring_answer(*body, collector) : std::nullopt;
     if (usable) measurements[node.name] = std::move(*usable);
   }
   return measurements;

@@ -30,10 +30,10 @@ using Measurements = std::map<std::string, Measurement>;
 
 /// A file of reports of all nodes. Errors in the reference's words, without "can't parse MonD data:
 /// ".
-Result<Measurements> read_monitoring_file(std::string text, Collector collector);
+Result<Measurements> read_monitoring_file(std::string_view text, Collector collector);
 
 /// One report, as a daemon gives it; none: not usable.
-std::optional<Measurement> read_monitoring_answer(std::string body, Collector collector);
+std::optional<Measurement> read_monitoring_answer(std::string_view body, Collector collector);
 
 /// Asks the daemon of every node that is up, in turn.
 Measurements fetch_measurements(const Cluster& cluster, Collector collector,

@@ -46,17 +46,15 @@ using json::Value;
 
 using ParsedBody = Result<std::unique_ptr<json::Document>>;
 
-/// Bytes that are no text have words of their own, without the body's name.
 Error about(std::string_view what, Error error) {
-  if (error.message != json::kBadBytes)
-    error.message = "Parsing " + std::string(what) + ": " + error.message;
+  error.message = "Parsing " + std::string(what) + ": " + error.message;
   return error;
 }
 
 ParsedBody parse_body(Result<std::string> body, std::string_view what) {
   if (!body) return fail(std::move(body.error()));
-  auto document = json::Document::parse(std::move(*body));
-  if (!document) return fail(about(what, std::move(document.error())));
+  auto document = json::Document::parse(*body);
+  if (!document) return fail(about(what, {json::with_position(document.error()), {}}));
   return document;
 }
 
@@ -110,8 +108,6 @@ Result<std::string> read_saved(const std::string& folder, std::string_view name)
       fmt::format("{}{}{}.json", folder, folder.empty() || folder.ends_with('/') ? "" : "/", name);
   auto content = read_input_raw(path);
   if (!content) return fail(file_error_text(path, content.error()));
-  if (first_invalid_utf8(*content) != std::string_view::npos)
-    return fail(fmt::format("{}: {}", path, json::kBadBytes));
   return std::move(*content);
 }
 

@@ -34,7 +34,7 @@ struct MasterConfiguration {
 bool describes(const MasterConfiguration& configuration, const Cluster& cluster);
 
 /// Returns nothing if `text` is not a configuration of Ganeti 2.16 to 3.1.
-std::optional<MasterConfiguration> read_master_configuration(std::string text);
+std::optional<MasterConfiguration> read_master_configuration(std::string_view text);
 
 struct StorageOverlay {
   Snapshot saved;  ///< from `hscan --storage`, after run_pipeline

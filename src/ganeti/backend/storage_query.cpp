@@ -78,7 +78,7 @@ std::optional<DiskPlace> disk_place(Value disk) {
   const Value type = disk.member("dev_type");
   const Value id = disk.member("logical_id");
   if (type.is_missing()) return std::nullopt;
-  if (type.text_equals("drbd")) {
+  if (type.raw() == "drbd") {
     const Value children = json::optional(disk, "children");
     if (children.is_missing() || !children.is(Kind::Array) || children.size() != 2)
       return std::nullopt;
@@ -90,7 +90,7 @@ std::optional<DiskPlace> disk_place(Value disk) {
     if (!key || !metadata_key) return std::nullopt;
     return DiskPlace{*key, *metadata_key};
   }
-  const bool is_first = type.text_equals("plain") || type.text_equals("ext");
+  const bool is_first = type.raw() == "plain" || type.raw() == "ext";
   const auto key = text_at(id, is_first ? 0 : 1);
   return key ? std::optional(DiskPlace{*key, {}}) : std::nullopt;
 }
@@ -344,8 +344,8 @@ bool describes(const MasterConfiguration& configuration, const Cluster& cluster)
   return configuration.nodes == names;
 }
 
-std::optional<MasterConfiguration> read_master_configuration(std::string text) {
-  const auto document = json::Document::parse(std::move(text));
+std::optional<MasterConfiguration> read_master_configuration(std::string_view text) {
+  const auto document = json::Document::parse(text);
   if (!document || !(*document)->root().is(json::Kind::Object)) return std::nullopt;
   const json::Value root = (*document)->root();
   const auto cluster = json::required(root, "cluster", json::to_object);
@@ -392,7 +392,7 @@ Result<LuxiReply> call_luxi(LuxiClient& client, std::string_view method,
                             std::string_view arguments) {
   auto answer = client.call(request_text(method, arguments));
   if (!answer) return fail(std::move(answer.error()));
-  return parse_luxi_reply(std::move(*answer));
+  return parse_luxi_reply(*answer);
 }
 
 /// Submits the opcode with these JSON members, and gives its result to `read`.
@@ -480,13 +480,11 @@ template <class Read>
 Status get(const std::string& url, const HttpOptions& options, Read read) {
   auto body = rapi_get(url, options);
   if (!body) return fail(std::move(body.error()));
-  // A bare number is no document to the reader; in a list it is.
-  const auto document = json::Document::parse("[" + *body + "]");
-  if (!document || (*document)->root().size() != 1)
-    return fail(fmt::format(
-        "{}: {}", without_password(url),
-        document ? "the response is not a single JSON value" : document.error().message));
-  return read((*document)->root().first());
+  const auto document = json::Document::parse(*body);
+  if (!document)
+    return fail(
+        fmt::format("{}: {}", without_password(url), json::with_position(document.error())));
+  return read((*document)->root());
 }
 
 template <class Read>

@@ -23,7 +23,6 @@
 
 #ifndef BALLAST_WITHOUT_HTTP
 #include <curl/curl.h>
-#include <dlfcn.h>
 #endif
 
 namespace ballast::ganeti {
@@ -69,7 +68,8 @@ struct Login {
 Login netrc_login(std::string_view host, std::string_view user) {
   const char* home = std::getenv("HOME");
   if (home == nullptr) return {};
-  std::istringstream words(read_input(std::string(home) + "/.netrc").value_or(""));
+  std::istringstream words(
+      read_input(std::string(home) + "/.netrc", InvalidBytes::Keep).value_or(""));
 
   struct Machine {
     std::string host{};
@@ -167,65 +167,25 @@ std::size_t append(char* data, std::size_t size, std::size_t count, void* target
   return bytes;
 }
 
-/// The functions of libcurl. Loading it and its dependencies takes several times as long as the
-/// rest of a program's start, and most runs make no request, so the first request loads it.
-struct Libcurl {
-  decltype(&curl_easy_init) init;
-  decltype(&curl_easy_setopt) setopt;
-  decltype(&curl_easy_perform) perform;
-  decltype(&curl_easy_getinfo) getinfo;
-  decltype(&curl_easy_strerror) strerror;
-  decltype(&curl_easy_cleanup) cleanup;
-};
-
-/// The error is the reason in words.
-std::expected<Libcurl, std::string> load_libcurl() {
-  void* library = nullptr;
-  std::string first_error;
-  for (const char* name : {"libcurl.so.4", "libcurl-gnutls.so.4", "libcurl.4.dylib"}) {
-    library = dlopen(name, RTLD_NOW);
-    if (library != nullptr) break;
-    if (first_error.empty()) first_error = dlerror();
-  }
-  if (library == nullptr) return std::unexpected(first_error + "; install libcurl");
-
-  const auto bind = [&]<class Function>(Function& function, const char* name) {
-    function = reinterpret_cast<Function>(dlsym(library, name));
-    return function != nullptr;
-  };
-  Libcurl curl{};
-  decltype(&curl_global_init) global_init = nullptr;
-  if (!bind(global_init, "curl_global_init") || !bind(curl.init, "curl_easy_init") ||
-      !bind(curl.setopt, "curl_easy_setopt") || !bind(curl.perform, "curl_easy_perform") ||
-      !bind(curl.getinfo, "curl_easy_getinfo") || !bind(curl.strerror, "curl_easy_strerror") ||
-      !bind(curl.cleanup, "curl_easy_cleanup"))
-    return std::unexpected(std::string(dlerror()) + "; reinstall libcurl");
-
-  const CURLcode code = global_init(CURL_GLOBAL_DEFAULT);
-  if (code != CURLE_OK) return std::unexpected(curl.strerror(code));
-  return curl;
-}
-
 /// Returns false if libcurl cannot restrict its trust to the certificate.
-bool trust_only(const Libcurl& libcurl, CURL* handle, std::string certificate) {
+bool trust_only(CURL* handle, std::string certificate) {
   curl_blob blob{certificate.data(), certificate.size(), CURL_BLOB_COPY};
-  if (libcurl.setopt(handle, CURLOPT_CAINFO_BLOB, &blob) != CURLE_OK) return false;
-  libcurl.setopt(handle, CURLOPT_CAINFO, nullptr);
-  libcurl.setopt(handle, CURLOPT_CAPATH, nullptr);
-  libcurl.setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
+  if (curl_easy_setopt(handle, CURLOPT_CAINFO_BLOB, &blob) != CURLE_OK) return false;
+  curl_easy_setopt(handle, CURLOPT_CAINFO, nullptr);
+  curl_easy_setopt(handle, CURLOPT_CAPATH, nullptr);
+  curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
   return true;
 }
 
 /// libcurl's default is to verify the certificate and its name with the system's authorities.
-void set_security(const Libcurl& libcurl, CURL* handle, const HttpOptions& options,
-                  bool has_password) {
+void set_security(CURL* handle, const HttpOptions& options, bool has_password) {
   if (!options.ca_file.empty()) {
-    libcurl.setopt(handle, CURLOPT_CAINFO, options.ca_file.c_str());
-    libcurl.setopt(handle, CURLOPT_CAPATH, nullptr);
-    if (options.any_host_name) libcurl.setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
+    curl_easy_setopt(handle, CURLOPT_CAINFO, options.ca_file.c_str());
+    curl_easy_setopt(handle, CURLOPT_CAPATH, nullptr);
+    if (options.any_host_name) curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
   } else if (!has_password) {
-    libcurl.setopt(handle, CURLOPT_SSL_VERIFYPEER, 0L);
-    libcurl.setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
+    curl_easy_setopt(handle, CURLOPT_SSL_VERIFYPEER, 0L);
+    curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
   }
 }
 
@@ -247,17 +207,8 @@ std::string with_escaped_password(const std::string& url) {
 
 std::expected<std::string, HttpError> http_get(const std::string& address,
                                                const HttpOptions& options) {
-  static const auto kLibcurl = load_libcurl();
-  if (!kLibcurl) {
-    return std::unexpected(
-        HttpError{CURLE_FAILED_INIT,
-                  fmt::format("{} ({})", curl_code_name(CURLE_FAILED_INIT), kLibcurl.error()),
-                  kLibcurl.error()});
-  }
-  const Libcurl& libcurl = *kLibcurl;
-
   const auto failed = [&](CURLcode code, std::string detail) {
-    if (detail.empty()) detail = libcurl.strerror(code);
+    if (detail.empty()) detail = curl_easy_strerror(code);
     return std::unexpected<HttpError>(HttpError{code, curl_code_name(code), std::move(detail)});
   };
   const Login login = added_login(address, options);
@@ -267,40 +218,41 @@ std::expected<std::string, HttpError> http_get(const std::string& address,
   if (has_password && !lower_case(url).starts_with("https://"))
     return std::unexpected(HttpError{kNotEncrypted, "", ""});
 
-  const std::unique_ptr<CURL, decltype(libcurl.cleanup)> handle(libcurl.init(), libcurl.cleanup);
+  const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> handle(curl_easy_init(),
+                                                                   curl_easy_cleanup);
   if (!handle) return failed(CURLE_FAILED_INIT, {});
   Body body{{}, options.most_bytes};
   std::array<char, CURL_ERROR_SIZE> detail{};
   CURL* const curl = handle.get();
-  libcurl.setopt(curl, CURLOPT_URL, url.c_str());
-  libcurl.setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
-  libcurl.setopt(curl, CURLOPT_FAILONERROR, 1L);
-  libcurl.setopt(curl, CURLOPT_FOLLOWLOCATION, 0L);
-  libcurl.setopt(curl, CURLOPT_NOSIGNAL, 1L);
+  curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
+  curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
+  curl_easy_setopt(curl, CURLOPT_FAILONERROR, 1L);
+  curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 0L);
+  curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
   const long timeout = options.timeout.count();
   const long connect_timeout = std::min(options.timeout, kConnectLimit).count();
-  libcurl.setopt(curl, CURLOPT_TIMEOUT, timeout);
-  libcurl.setopt(curl, CURLOPT_CONNECTTIMEOUT, connect_timeout);
-  libcurl.setopt(curl, CURLOPT_ERRORBUFFER, detail.data());
-  libcurl.setopt(curl, CURLOPT_WRITEFUNCTION, append);
-  libcurl.setopt(curl, CURLOPT_WRITEDATA, &body);
-  set_security(libcurl, curl, options, has_password);
+  curl_easy_setopt(curl, CURLOPT_TIMEOUT, timeout);
+  curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, connect_timeout);
+  curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, detail.data());
+  curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, append);
+  curl_easy_setopt(curl, CURLOPT_WRITEDATA, &body);
+  set_security(curl, options, has_password);
   if (!login.user.empty() || !login.password.empty()) {
-    libcurl.setopt(curl, CURLOPT_USERNAME, login.user.c_str());
-    libcurl.setopt(curl, CURLOPT_PASSWORD, login.password.c_str());
+    curl_easy_setopt(curl, CURLOPT_USERNAME, login.user.c_str());
+    curl_easy_setopt(curl, CURLOPT_PASSWORD, login.password.c_str());
   }
 
-  CURLcode code = libcurl.perform(curl);
+  CURLcode code = curl_easy_perform(curl);
   // A failed handshake sends nothing. The cluster's own certificate needs an attempt of its own,
   // because the authorities must never be trusted without the check of the name.
   const bool is_untrusted =
       code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CACERT_BADFILE;
   if (is_untrusted && options.ca_file.empty() && !options.own_certificate.empty() &&
-      trust_only(libcurl, curl, options.own_certificate))
-    code = libcurl.perform(curl);
+      trust_only(curl, options.own_certificate))
+    code = curl_easy_perform(curl);
   if (code == CURLE_HTTP_RETURNED_ERROR) {
     long status = 0;
-    libcurl.getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
     return std::unexpected(
         HttpError{code, curl_code_name(code), detail.data(), static_cast<int>(status)});
   }

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cmath>
 #include <filesystem>
+#include <format>
 #include <map>
 
 #include "core/contains.hpp"
@@ -397,9 +398,7 @@ std::optional<double> find_date(std::string_view text) {
 }
 
 std::string date_text(std::int64_t day) {
-  const std::chrono::year_month_day date{std::chrono::sys_days(std::chrono::days(day))};
-  return fmt::format("{:04}-{:02}-{:02}", static_cast<int>(date.year()),
-                     static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()));
+  return std::format("{:%F}", std::chrono::sys_days(std::chrono::days(day)));
 }
 
 }  // namespace ballast::ganeti::cli

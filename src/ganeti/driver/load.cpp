@@ -13,7 +13,6 @@
 #include "core/input.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
-#include "ganeti/backend/json.hpp"
 #include "ganeti/backend/mond.hpp"
 #include "ganeti/backend/rules_file.hpp"
 #include "ganeti/backend/text.hpp"
@@ -30,8 +29,6 @@ OrExit<std::vector<Utilisation>> load_utilisation_file(const std::string& path,
                                                        Output& output) {
   const auto content = read_input_raw(path);
   if (!content) return std::unexpected(output.fail_on_file(path, content.error()));
-  if (first_invalid_utf8(*content) != std::string_view::npos)
-    return std::unexpected(fail_on_invalid_bytes(path, output));
   auto utilisation = read_utilisation(*content, path);
   if (!utilisation) {
     const Error& error = utilisation.error();
@@ -369,10 +366,8 @@ OrExit<Measurements> read_file_measurements(const std::string& path, Collector c
                                             Output& output) {
   auto text = read_input_raw(path);
   if (!text) return std::unexpected(output.fail_on_file(path, text.error()));
-  auto measurements = read_monitoring_file(std::move(*text), collector);
+  auto measurements = read_monitoring_file(*text, collector);
   if (measurements) return std::move(*measurements);
-  if (measurements.error().message == json::kBadBytes)
-    return std::unexpected(fail_on_invalid_bytes(path, output));
   return std::unexpected(
       output.with_hint(output.fail_with("can't parse MonD data: " + measurements.error().message),
                        "--mond-data takes a JSON list of objects with \"node\" and \"reports\"; "

@@ -10,9 +10,7 @@
 
 #include "core/file.hpp"
 #include "core/input.hpp"
-#include "core/json_writer.hpp"
 #include "core/terminal_text.hpp"
-#include "ganeti/backend/json.hpp"
 #include "ganeti/backend/rapi.hpp"
 #include "ganeti/backend/simulate.hpp"
 #include "ganeti/backend/text.hpp"
@@ -23,8 +21,6 @@ namespace {
 OrExit<Snapshot> read_text_file(const std::string& path, const LoadSettings& load, Output& output) {
   const auto content = read_input_raw(path);
   if (!content) return std::unexpected(fail_on_opening(path, content.error(), output));
-  if (first_invalid_utf8(*content) != std::string_view::npos)
-    return std::unexpected(fail_on_invalid_bytes(path, output));
   std::string hint;
   auto snapshot = read_text(*content, path, TextOptions{load.ignore_storage}, hint);
   if (!snapshot)
@@ -55,21 +51,12 @@ std::string below_ganeti_root(std::string_view path) {
 
 int fail_on_loading(const Error& error, Output& output) {
   if (!error.place.file.empty()) return output.fail_at(error);
-  // The reference dies there.
-  if (error.message.ends_with(json::kBadBytes))
-    return output.fail(fmt::format("{}: {}\n", output.program(), error.message));
   return output.fail_with("failed to load data, aborting: " + error.message);
 }
 
 int fail_on_opening(const std::string& path, const FileError& error, Output& output) {
   return output.with_hint(fail_on_loading(Error{file_error_text(path, error), {}}, output),
                           file_hint(path, error));
-}
-
-int fail_on_invalid_bytes(const std::string& path, Output& output) {
-  return output.with_hint(
-      output.fail(fmt::format("{}: {}: {}\n", output.program(), path, json::kBadBytes)),
-      "The file is not UTF-8 text. If it is in another encoding, convert it with iconv.");
 }
 
 OrExit<void> check_sources(const SourceSettings& source, Output& output) {
@@ -135,7 +122,7 @@ Result<HttpOptions> rapi_options(const SourceSettings& source) {
   options.uses_netrc = true;
   options.own_certificate = own_certificate();
   if (source.rapi_user_file) {
-    const auto text = read_input(*source.rapi_user_file);
+    const auto text = read_input(*source.rapi_user_file, InvalidBytes::Keep);
     if (!text) return fail(text.error());
     std::istringstream words(*text);
     if (!(words >> options.user >> options.password)) {
@@ -169,7 +156,7 @@ Result<Snapshot> load_rapi(const std::string& address, const HttpOptions& option
 Result<Snapshot> load_luxi(LuxiClient& client, const LoadSettings& load) {
   auto answers = fetch_luxi(client, load.ignore_storage);
   if (!answers) return fail(std::move(answers.error()));
-  return read_luxi(std::move(*answers), load.ignore_storage);
+  return read_luxi(*answers, load.ignore_storage);
 }
 
 std::string luxi_hint(const SourceSettings& source) {
@@ -194,15 +181,13 @@ namespace {
 
 std::string syntax_hint(const std::string& file, const Place& place) {
   if (place.line == 1 && place.column == 1) {
-    return file +
-           " must be an allocator request in JSON, with \"{\" as its first character. Read a text "
-           "snapshot with -t.";
+    return file + " must be an allocator request in JSON. Read a text snapshot with -t.";
   }
   return fmt::format("{}:{}:{}: the JSON is invalid or incomplete here.", file, place.line,
                      place.column);
 }
 
-OrExit<IallocatorDocument> read_document(std::string text, const std::string& path,
+OrExit<IallocatorDocument> read_document(std::string_view text, const std::string& path,
                                          const LoadSettings& load, std::int64_t static_kvm_memory,
                                          const RequestReading& how, Output& output) {
   IallocatorOptions options;
@@ -212,11 +197,10 @@ OrExit<IallocatorDocument> read_document(std::string text, const std::string& pa
   options.static_kvm_memory = static_kvm_memory;
   options.ignore_storage = load.ignore_storage;
   options.default_storage = load.default_storage;
-  auto document = read_iallocator(std::move(text), options);
+  auto document = read_iallocator(text, options);
   if (document) return std::move(*document);
   const Error& error = document.error();
   const std::string file = path == "-" ? "<stdin>" : path;
-  if (error.message == json::kBadBytes) return std::unexpected(fail_on_invalid_bytes(file, output));
   if (error.place.file.empty() && error.place.line > 0) {
     return std::unexpected(
         output.with_hint(output.fail_with(error.message), syntax_hint(file, error.place)));
@@ -248,7 +232,7 @@ OrExit<IallocatorDocument> read_request_file(const std::string& path, const Load
                                              const RequestReading& how, Output& output) {
   auto text = read_input_raw(path);
   if (!text) return std::unexpected(output.fail_on_file(path, text.error()));
-  auto document = read_document(std::move(*text), path, load, load.static_kvm_memory, how, output);
+  auto document = read_document(*text, path, load, load.static_kvm_memory, how, output);
   if (!document) return document;
   for (const std::string& warning : document->snapshot.warnings)
     output.note(fmt::format("Warning: {}\n", warning));
@@ -260,118 +244,11 @@ OrExit<Snapshot> read_request_source(const std::string& path, const LoadSettings
                                      Output& output) {
   auto text = read_input_raw(path);
   if (!text) return std::unexpected(fail_on_opening(path, text.error(), output));
-  auto document = read_document(std::move(*text), path, load, 0, {}, output);
+  auto document = read_document(*text, path, load, 0, {}, output);
   if (!document) return std::unexpected(document.error());
   // load_snapshot prints the warnings. htools prints them here too.
   if (!document->snapshot.cluster.has_storage) output.note(inconsistency_text(document->warnings));
   return std::move(document->snapshot);
 }
-
-namespace {
-
-std::string text_json(std::string_view text) {
-  return json_string(text, [](std::string& out, char32_t code, std::string_view bytes) {
-    if (const std::string_view escape = json_short_escape(code); !escape.empty()) {
-      out += escape;
-    } else if (is_hidden(code)) {
-      out += json_escape(code);
-    } else {
-      out += bytes;
-    }
-  });
-}
-
-/// "[a,b]" of elements that are JSON already.
-template <class Elements, class Write>
-std::string list_json(const Elements& elements, Write write) {
-  std::string result = "[";
-  for (const auto& element : elements) {
-    if (result.size() > 1) result += ',';
-    result += write(element);
-  }
-  return result + ']';
-}
-
-class Writer {
- public:
-  explicit Writer(const Cluster& cluster) : cluster_(cluster) {}
-
-  std::string operator()(const std::vector<NodeId>& nodes) const {
-    return list_json(nodes, [&](NodeId node) { return text_json(cluster_[node].name); });
-  }
-
-  std::string operator()(const SecondaryResult& result) const {
-    return text_json(cluster_[result.node].name);
-  }
-
-  std::string operator()(const MultiAllocateResult& result) const {
-    const std::string placed = list_json(result.placed, [&](const PlacedInstance& one) {
-      return fmt::format("[{},{}]", text_json(one.name), (*this)(one.nodes));
-    });
-    return fmt::format("[{},{}]", placed, failed(result.failed));
-  }
-
-  std::string operator()(const EvacuateResult& result) const {
-    const std::string moved = list_json(result.moved, [&](const MovedInstance& one) {
-      return fmt::format("[{},{},{}]", text_json(cluster_[one.instance].name),
-                         text_json(cluster_[one.group].name), (*this)(one.nodes));
-    });
-    const std::string jobs = list_json(result.moved, [&](const MovedInstance& one) {
-      const std::string name = text_json(cluster_[one.instance].name);
-      return list_json(one.job,
-                       [&](const AllocatorOperation& step) { return operation(name, step); });
-    });
-    return fmt::format("[{},{},{}]", moved, failed(result.failed), jobs);
-  }
-
- private:
-  static std::string failed(const std::vector<FailedInstance>& all) {
-    return list_json(all, [](const FailedInstance& one) {
-      return fmt::format("[{},{}]", text_json(one.name), text_json(one.text));
-    });
-  }
-
-  std::string operation(const std::string& name, const AllocatorOperation& step) const {
-    const std::string target =
-        step.target.is_none() ? std::string() : text_json(cluster_[step.target].name);
-    const std::string target_key =
-        target.empty() ? target : fmt::format("\"target_node\":{},", target);
-    switch (step.kind) {
-      case AllocatorOperation::Kind::Migrate:
-        return fmt::format(
-            R"({{"OP_ID":"OP_INSTANCE_MIGRATE","instance_name":{},{}"allow_runtime_changes":false,)"
-            R"("ignore_ipolicy":false,"cleanup":false,"allow_failover":true,"ignore_hvversions":true}})",
-            name, target_key);
-      case AllocatorOperation::Kind::Failover:
-        return fmt::format(
-            R"({{"OP_ID":"OP_INSTANCE_FAILOVER","instance_name":{},"shutdown_timeout":120,)"
-            R"("ignore_consistency":false,{}"ignore_ipolicy":false,"cleanup":false}})",
-            name, target_key);
-      case AllocatorOperation::Kind::ReplaceSecondary:
-        break;
-    }
-    return fmt::format(
-        R"({{"OP_ID":"OP_INSTANCE_REPLACE_DISKS","instance_name":{},"early_release":false,)"
-        R"("ignore_ipolicy":false,"mode":"replace_new_secondary","disks":[],"remote_node":{}}})",
-        name, target);
-  }
-
-  const Cluster& cluster_;
-};
-
-std::string line(bool success, const std::string& info, const std::string& result) {
-  return fmt::format("{{\"success\":{},\"info\":{},\"result\":{}}}\n", success,
-                     text_json((success ? "Request successful: " : "Request failed: ") + info),
-                     result);
-}
-
-}  // namespace
-
-std::string answer_line(const Cluster& cluster, const AllocatorAnswer& answer) {
-  if (!answer.success) return refusal_line(answer.info);
-  return line(true, answer.info, std::visit(Writer(cluster), answer.result));
-}
-
-std::string refusal_line(const std::string& reason) { return line(false, reason, "[]"); }
 
 }  // namespace ballast::ganeti::cli

@@ -101,9 +101,6 @@ OrExit<Snapshot> read_source(const Settings& settings, Output& output);
 /// The same for a snapshot that cannot be opened.
 [[nodiscard]] int fail_on_opening(const std::string& path, const FileError& error, Output& output);
 
-/// The reference's words for a file that is not UTF-8.
-[[nodiscard]] int fail_on_invalid_bytes(const std::string& path, Output& output);
-
 /// A path of Ganeti on this machine, below $GANETI_ROOTDIR if that is set.
 std::string below_ganeti_root(std::string_view path);
 

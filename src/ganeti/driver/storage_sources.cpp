@@ -41,7 +41,7 @@ Result<Snapshot> read_saved_units(const std::string& path, const LoadSettings& l
 /// Ganeti's own users, and exists only on master candidates. The overlay works without it.
 std::optional<MasterConfiguration> local_configuration(const Cluster& cluster) {
   auto text = read_file(below_ganeti_root("/var/lib/ganeti/config.data"));
-  auto configuration = text ? read_master_configuration(std::move(*text)) : std::nullopt;
+  auto configuration = text ? read_master_configuration(*text) : std::nullopt;
   if (configuration && !describes(*configuration, cluster)) return std::nullopt;
   return configuration;
 }

@@ -153,13 +153,10 @@ std::string value_advice(const doc::Tree& value, const Schema& schema) {
 
 /// Empty if the size is allowed.
 std::string size_problem(const doc::Tree& value, const Constraints& constraints) {
-  const auto starts_character = [](char c) {
-    return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U;
-  };
   const auto is_present = [](const doc::Tree::Entry& entry) { return !entry.second.is_null(); };
-  const auto size = static_cast<std::size_t>(std::ranges::count_if(value.text(), starts_character) +
-                                             std::ranges::count_if(value.entries(), is_present) +
-                                             std::ssize(value.items()));
+  const std::size_t size =
+      utf8_length(value.text()) + value.items().size() +
+      static_cast<std::size_t>(std::ranges::count_if(value.entries(), is_present));
   const std::size_t limit = std::min(std::max(size, constraints.least_size), constraints.most_size);
   if (size == limit) return "";
   std::string_view unit = "character";

@@ -25,26 +25,10 @@ std::string element_content(std::string_view file) {
   return "\n" + std::string(embedded::content(embedded::kReportFiles, file));
 }
 
-unsigned digit_of(char hex) {
-  return static_cast<unsigned>(hex <= '9' ? hex - '0' : hex - 'a' + 10);
-}
-
 /// The hash source of a Content-Security-Policy for an element with that content: nothing else is
 /// applied or run on the page.
 std::string hash_source(std::string_view content) {
-  constexpr std::string_view kDigits =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  const std::string hex = sha256_hex(content);
-  std::string text = "'sha256-";
-  // 32 bytes: three at a time become four digits, the last two become three and a filler.
-  for (std::size_t i = 0; i < hex.size(); i += 6) {
-    std::uint32_t bits = 0;
-    const std::size_t count = std::min<std::size_t>(6, hex.size() - i);
-    for (std::size_t k = 0; k < 6; ++k) bits = bits << 4U | (k < count ? digit_of(hex[i + k]) : 0U);
-    for (std::size_t k = 0; k < 4; ++k)
-      text += k <= count / 2 ? kDigits[bits >> (18 - 6 * k) & 63U] : '=';
-  }
-  return text + "'";
+  return fmt::format("'sha256-{}'", sha256_base64(content));
 }
 
 }  // namespace

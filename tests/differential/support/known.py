@@ -7,7 +7,7 @@ import re
 import typing
 import unicodedata
 
-from support import greedy_faults, maintenance_faults, miscounts, runner, sources
+from support import greedy_faults, maintenance_faults, miscounts, runner, sources, syntax
 
 
 @dataclasses.dataclass(frozen=True)
@@ -59,19 +59,6 @@ def wrapped_value(case, reference, ours):
     if shown not in reference.stderr + reference.stdout or reference.status != ours.status:
         return False
     return all(unwrapped(r) == unwrapped(o) for r, o in ((reference.stderr, ours.stderr), (reference.stdout, ours.stdout)))
-
-
-def lone_surrogate(case, reference, ours):
-    """The reference dies where it would print a lone surrogate of a LUXI answer; until there both say the same."""
-    dies = b"hscan: <stdout>: commitBuffer: invalid argument (invalid character)\n"
-    return case.tool == "hscan" and reference.stderr == dies and reference.status == 1 and ours.status == 1 \
-        and ours.stdout.startswith(reference.stdout) and ours.stderr == b""
-
-
-def error_with_a_lone_surrogate(case, reference, ours):
-    """The reference dies in the middle of an error message that holds one; both fail, and say the same until there."""
-    said, dies, _ = reference.stderr.partition(case.tool.encode() + b": <stderr>: hPutChar: invalid argument (invalid character)")
-    return bool(dies) and reference.status == ours.status == 1 and ours.stdout == reference.stdout and ours.stderr.startswith(said + rb"\xed")
 
 
 def reference_takes_too_long(case, reference, ours):
@@ -221,11 +208,10 @@ DIFFERENCES = [
                "tiers of a size that shrinks in thousands of steps; nothing is compared", reference_takes_too_long),
     Difference("an explanation under -v",
                "ours says why instances fit or not, which the reference does not; all other lines are its own", explained_in_between),
-    Difference("a lone surrogate in a cluster's error does not end hscan",
-               "the reference cannot print it and dies; ours escapes it, and the other clusters are still done",
-               lone_surrogate),
-    Difference("an error message with a lone surrogate is told to its end",
-               "the reference cannot print it and dies with the same status", error_with_a_lone_surrogate),
+    Difference("a file that is not text has one error", "htools dies in its runtime, or reads a zero byte as part of a name", syntax.not_text),
+    Difference("JSON follows RFC 8259", "nlohmann_json has its own words, and rejects some malformed text that htools reads", syntax.not_json),
+    Difference("JSON need not start with a bracket", "htools rejects white space before it", syntax.any_top_level),
+    Difference("a message shows a value as JSON", "htools shows Haskell's notation", syntax.value_as_json),
     Difference("a long value in an error message stays on one line",
                "the reference wraps a value of a LUXI answer at a page width; one line is what scripts and logs can use",
                wrapped_value),

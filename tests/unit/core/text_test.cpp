@@ -40,7 +40,7 @@ TEST_CASE("shown strings use the reference's escapes") {
                      "1") == R"("\233\&1")");
   CHECK(shown_string("\xC3\xA9x") == R"("\233x")");
   CHECK(shown_string(std::string_view("\0", 1)) == R"("\NUL")");
-  CHECK(shown_string("\xED\xA0\x80x\xED\xA0") == R"("\55296x\237\160")");
+  CHECK(shown_string("\xED\xA0\x80x\xED\xA0") == R"("\237\160\128x\237\160")");
   CHECK(shown_string("\x0eH") == R"("\SO\&H")");
   CHECK(shown_string("\x7f") == R"("\DEL")");
 }
@@ -78,6 +78,7 @@ TEST_CASE("a table pads every column, the last one too") {
 
 TEST_CASE("sha256 gives the digests of FIPS 180-4") {
   CHECK(sha256_hex("") == "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
+  CHECK(sha256_base64("abc") == "ungWv48Bz+pBQUDeXa4iI7ADYaOWF3qctBD/YfIAFa0=");
   CHECK(sha256_hex("abc") == "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
   CHECK(sha256_hex("abcdbcdecdefdefgefghfghighijhijkijkljklmklmnlmnomnopnopq") ==
         "248d6a61d20638b8e5c026930c3e6039a33ce45964ff2167f6ecedd419db06c1");

@@ -97,7 +97,7 @@ TEST_CASE("the first character decides between JSON and YAML") {
   CHECK(only(doc::parse_documents("a: {b: 1}", "f")).at({"a", "b"})->as_int() == 1);
   CHECK(only(doc::parse_documents("{a: 1}", "f")).find("a")->as_int() == 1);
   CHECK(error_of(doc::parse_documents("{\"a\": 1, b: 2}", "f")) ==
-        "f:1:10: expected a key in double quotes");
+        "f:1:10: invalid JSON: invalid literal; expected string literal");
 }
 
 TEST_CASE("several documents are read, empty ones dropped") {
@@ -182,25 +182,45 @@ TEST_CASE("a tab is no error in flow style, in a block of text or behind a colon
 
 TEST_CASE("JSON that is refused, with its place") {
   CHECK(json_error("{\"a\": 1,\n \"a\": 2}") == "f:2:2: key \"a\" appears twice, first on line 1");
-  CHECK(json_error("{\"a\": 1") == "f:1:8: end of the file: expected a comma or a closing brace");
-  CHECK(json_error("{\"a\": 1,}") == "f:1:9: expected a key in double quotes");
-  CHECK(json_error("[1,]") == "f:1:4: expected a value");
-  CHECK(json_error("[1 2]") == "f:1:4: expected a comma or a closing bracket");
-  CHECK(json_error("[01]") == "f:1:2: expected a value (a string needs double quotes)");
+  CHECK(json_error("{\"a\": 1") == "f:1:8: invalid JSON: unexpected end of input; expected '}'");
+  CHECK(json_error("{\"a\": 1,}") ==
+        "f:1:9: invalid JSON: unexpected '}'; expected string literal");
+  CHECK(json_error("[1,]").starts_with("f:1:4: invalid JSON: "));
+  CHECK(json_error("[1 2]").starts_with("f:1:4: invalid JSON: "));
+  CHECK(json_error("[01]").starts_with("f:1:3: invalid JSON: "));
   CHECK(json_error("[1.]") != "");
   CHECK(json_error("[-]") != "");
   CHECK(json_error("[1e]") != "");
   CHECK(json_error("[yes]") != "");
-  CHECK(json_error("[\"a\nb\"]") == "f:1:2: expected a closing quote on the same line");
-  CHECK(json_error("[\"\\x\"]") == "f:1:3: expected a known escape");
+  CHECK(json_error("[\"a\nb\"]").starts_with("f:1:4: invalid JSON: "));
+  CHECK(json_error("[\"\\x\"]").starts_with("f:1:4: invalid JSON: "));
   CHECK(json_error("[\"\\ud800\"]") != "");
   CHECK(json_error("[\"\\u12g4\"]") != "");
-  CHECK(json_error("{\"a\" 1}") == "f:1:6: expected a colon");
+  CHECK(json_error("{\"a\" 1}").starts_with("f:1:6: invalid JSON: "));
   CHECK(json_error("[\"") != "");
   CHECK(json_error("[\"\\") != "");
 }
 
+TEST_CASE("an error of JSON has none of the text, and counts lines from the start of the file") {
+  for (const char* text : {R"(["hunter2\x"])", R"({"a" "hunter2"})", R"(["hunter2)",
+                           R"(["hunter2" x])", R"(["a - b'; last read: 'hunter2\q"])"}) {
+    CHECK(json_error(text).starts_with("f:1:"));
+    CHECK_FALSE(json_error(text).contains("hunter2"));
+  }
+  CHECK(json_error("[1e999]") == "f:1:6: invalid JSON: the number is too large");
+  CHECK(json_error("{}\n{\n \"a\": x}").starts_with("f:3:7: "));
+  CHECK(json_error(std::string_view("{}\0{}", 5)).starts_with("f:1:3: "));
+}
+
 TEST_CASE("JSON texts are decoded") {
+  CHECK(json("[\"\x7f"
+             "ELF\"]")
+            .items()[0]
+            .text() ==
+        "\x7f"
+        "ELF");
+  CHECK(doc::emit_json(json("[-0,10,-7,123456789012345678901234567890,1E2]")) ==
+        "[0,10,-7,123456789012345678901234567890,1E2]");
   CHECK(json(R"(["\u00e9\ud83d\ude00\n\/\"\u20ac"])").items()[0].text() ==
         "\xC3\xA9\xF0\x9F\x98\x80\n/\"\xE2\x82\xAC");
   CHECK(json("[1.50e+2]").items()[0].text() == "1.50e+2");

@@ -136,9 +136,9 @@ TEST_CASE("what is no plan is named") {
   CHECK(error_of("[1]") == "p.json:1:1: a list: expected a JSON object with a plan");
   CHECK(error_of("{}") == "p.json:1:1: not a plan: key \"kind\" is missing");
   CHECK(error_of("{\"kind\":\n \"error\"}") == "p.json:2:2: kind: \"error\": expected \"plan\"");
-  CHECK(error_of("g|u|preferred") == "p.json:1:1: expected a value (a string needs double quotes)");
+  CHECK(error_of("g|u|preferred") == "p.json:1:1: invalid JSON: invalid literal");
   CHECK(error_of("{\"kind\": \"plan\"") ==
-        "p.json:1:16: end of the file: expected a comma or a closing brace");
+        "p.json:1:16: invalid JSON: unexpected end of input; expected '}'");
   CHECK(error_of(std::string("\0\1\2", 3)).starts_with("p.json:1:1: "));
   CHECK(error_of(std::string(150, '[') + std::string(150, ']')) ==
         "p.json:1:101: the document is nested more than 100 levels deep");

@@ -10,9 +10,9 @@ using namespace ballast::ganeti;
 
 namespace {
 
-std::string problem(std::string text) {
-  const auto document = json::Document::parse(std::move(text));
-  return document ? "none" : document.error().message;
+std::string problem(std::string_view text) {
+  const auto document = json::Document::parse(text);
+  return document ? "none" : json::with_position(document.error());
 }
 
 /// What the conversion makes of the one element of a list.
@@ -25,23 +25,16 @@ auto converted(const std::string& text, Convert convert) {
 
 }  // namespace
 
-TEST_CASE("json syntax errors have the reference's words") {
-  CHECK(problem("") == "Invalid JSON: a JSON text a serialized object or array at the top level.");
-  CHECK(problem(" {}") ==
-        "Invalid JSON: a JSON text a serialized object or array at the top level.");
-  CHECK(problem("{} x\"") == "Invalid tokens at end of JSON string: \"x\\\"\"");
-  CHECK(problem("[1,]") == "Malformed JSON: invalid token in this context ]");
-  CHECK(problem("[01]") == "Unable to parse JSON array: unterminated array: 1]");
-  CHECK(problem("[truex]") == "Unable to parse JSON array: unterminated array: x]");
-  CHECK(problem("[tru]") == "Unable to parse JSON Bool: tru]");
-  CHECK(problem("{\"a\" 1}") == "Malformed JSON labelled field:  1}");
-  CHECK(problem("{a:1}") == "Malformed JSON: expecting string: a:1}");
-  CHECK(problem("[\"\\u12g4\"]") == "Unable to parse JSON String: invalid hex: [(18,\"g4");
-  CHECK(problem("[\"\\q\"]") == "Unable to parse JSON String: invalid escape char: 'q'");
-  CHECK(problem("[\"a\tb\"]") == "Illegal unescaped character in string: \tb\"]");
-  CHECK(problem("[\"\xff\"]") == json::kBadBytes);
-  CHECK(problem(std::string(100000, '['))
-            .starts_with("Malformed JSON: invalid token in this context "));
+TEST_CASE("json syntax errors have a position") {
+  CHECK(problem(" {}\n") == "none");
+  CHECK(problem("").starts_with("line 1, column 1: invalid JSON: "));
+  CHECK(problem("{} {}") ==
+        "line 1, column 4: invalid JSON: expected the end of the text after one value");
+  CHECK(problem("[1,\n]").starts_with("line 2, column 1: invalid JSON: "));
+  CHECK(problem("[\"\xff\"]").starts_with("line 1, column 3: invalid JSON: "));
+  CHECK(problem("[1e400]") == "line 1, column 6: invalid JSON: the number is too large");
+  CHECK(problem(std::string(1'000'001, '[')) ==
+        "line 1, column 1000001: nested more than 1000000 deep");
 }
 
 TEST_CASE("json integers are rounded half to even, modulo 2^64") {
@@ -53,16 +46,13 @@ TEST_CASE("json integers are rounded half to even, modulo 2^64") {
   CHECK(integer("1.5e3") == 1500);
   CHECK(integer("5e-1") == 0);
   CHECK(integer("0.05") == 0);
-  CHECK(integer("1.") == 1);
   CHECK(integer("99999999999999999999") == 7766279631452241919);
-  CHECK(integer("1e400") == 0);
+  CHECK(integer("1e300") == 0);
   CHECK(!converted("\"1\"", json::to_int));
 }
 
 TEST_CASE("json doubles") {
   const auto real = [](const std::string& text) { return *converted(text, json::to_double); };
-  CHECK(real("1e400") == INFINITY);
-  CHECK(real("-1e400") == -INFINITY);
   CHECK(real("1e-400") == 0);
   CHECK(!std::signbit(real("-0")));
   CHECK(real("0.1") == 0.1);
@@ -83,6 +73,7 @@ TEST_CASE("json members: the first of a name counts, null is absent where a key 
 
 TEST_CASE("json strings: lists of characters are strings, too") {
   CHECK(*converted(R"(["a","\u00e9"])", json::to_string) == "a\xc3\xa9");
+  CHECK(*converted(R"("\ud83d\ude00")", json::to_string) == "\U0001F600");
   CHECK(*converted("[]", json::to_string) == "");
   CHECK(converted(R"(["ab"])", json::to_string).error().message == "Unable to read Char");
 }

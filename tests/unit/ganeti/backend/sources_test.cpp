@@ -42,29 +42,7 @@ Result<Snapshot> read(const std::string& nodes, const std::string& instances,
   return read_rapi({kGroups, "[" + nodes + "]", instances, kInfo}, ignore_storage);
 }
 
-std::string internal_of(const std::string& text) {
-  const auto document = json::Document::parse("[" + text + "]");
-  REQUIRE(document);
-  return json::internal((*document)->root().first());
-}
-
 }  // namespace
-
-TEST_CASE("numbers in the reference's internal notation are reduced fractions") {
-  CHECK(internal_of("1.50") == "JSRational False (3 % 2)");
-  CHECK(internal_of("-0.125") == "JSRational False ((-1) % 8)");
-  CHECK(internal_of("0.3") == "JSRational False (3 % 10)");
-  CHECK(internal_of("12e2") == "JSRational False (1200 % 1)");
-  CHECK(internal_of("0.0") == "JSRational False (0 % 1)");
-  CHECK(internal_of("100e-4") == "JSRational False (1 % 100)");
-}
-
-TEST_CASE("containers in the reference's internal notation") {
-  CHECK(internal_of(R"([null,{"a":[],"b":{"c":true}},"x"])") ==
-        "JSArray [JSNull,JSObject (JSONObject {fromJSObject = [(\"a\",JSArray []),(\"b\",JSObject "
-        "(JSONObject {fromJSObject = [(\"c\",JSBool True)]}))]}),JSString (JSONString "
-        "{fromJSString = \"x\"})]");
-}
 
 TEST_CASE("a password never reaches a message") {
   CHECK(without_password("https://me:secret@host:5080/2/info") ==
