@@ -23,6 +23,7 @@
 #include "core/portable.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
+#include "doc/toml.hpp"
 
 namespace ballast::cli {
 
@@ -36,11 +37,8 @@ constexpr std::size_t kNowhere = std::string_view::npos;
 
 /// The place of an error counts from the start of `statement`.
 Result<toml::table> parse_statement(std::string_view statement) {
-  // toml++ does not limit the depth of dotted keys, and destroys its tables recursively.
-  constexpr std::ptrdiff_t kMostDots = 2000;
-  const std::string_view keys = statement.substr(0, statement.rfind('='));
-  if (std::ranges::count(keys, '.') > kMostDots)
-    return fail(fmt::format("more than {} dots", kMostDots), {"", 1, 1});
+  if (const Status depth = doc::check_toml_depth(statement); !depth)
+    return fail(depth.error().message, {"", 1, 1});
   try {
     return toml::parse(statement);
   } catch (const toml::parse_error& error) {
@@ -527,7 +525,7 @@ Result<std::vector<Setting>> site_settings(const Usage& usage, const std::vector
   }
   const auto file = site_file(config_file);
   if (!file) return without_dangers(std::move(settings));
-  const auto text = read_input(*file);
+  const auto text = read_input(*file, InvalidBytes::Keep);
   if (!text) return fail(text.error());
   auto from_file = read_site_settings(*text, *file, usage, own);
   if (!from_file) return fail(from_file.error());

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <format>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -15,6 +16,7 @@
 #include "core/contains.hpp"
 #include "core/strings.hpp"
 #include "core/value_types.hpp"
+#include "doc/toml.hpp"
 
 namespace ballast::kube {
 namespace {
@@ -76,79 +78,6 @@ Status read_inner(const Tree& metadata, ObjectMeta& result) {
   return {};
 }
 
-/// Reads fixed-width numbers and signs from the front of a text.
-class Cursor {
- public:
-  explicit Cursor(std::string_view text) : text_(text) {}
-
-  std::optional<int> number(std::size_t digits) {
-    if (text_.size() < digits) return std::nullopt;
-    int value = 0;
-    for (const char c : text_.substr(0, digits)) {
-      if (c < '0' || c > '9') return std::nullopt;
-      value = value * 10 + (c - '0');
-    }
-    text_.remove_prefix(digits);
-    return value;
-  }
-
-  /// One of `characters`; '\0' where the next is none.
-  char one_of(std::string_view characters) {
-    if (text_.empty() || characters.find(text_.front()) == std::string_view::npos) return '\0';
-    const char c = text_.front();
-    text_.remove_prefix(1);
-    return c;
-  }
-
-  std::size_t skip_digits() {
-    std::size_t count = 0;
-    while (one_of("0123456789") != '\0') ++count;
-    return count;
-  }
-
-  [[nodiscard]] bool at_end() const { return text_.empty(); }
-
- private:
-  std::string_view text_;
-};
-
-std::optional<std::chrono::sys_days> read_date(Cursor& cursor) {
-  const auto year = cursor.number(4);
-  if (!year || cursor.one_of("-") == '\0') return std::nullopt;
-  const auto month = cursor.number(2);
-  if (!month || cursor.one_of("-") == '\0') return std::nullopt;
-  const auto day = cursor.number(2);
-  if (!day) return std::nullopt;
-  const std::chrono::year_month_day date(std::chrono::year(*year),
-                                         std::chrono::month(static_cast<unsigned>(*month)),
-                                         std::chrono::day(static_cast<unsigned>(*day)));
-  return date.ok() ? std::optional(std::chrono::sys_days(date)) : std::nullopt;
-}
-
-/// Seconds of the day; 60 is a leap second.
-std::optional<int> read_clock(Cursor& cursor) {
-  const auto hour = cursor.number(2);
-  if (!hour || *hour > 23 || cursor.one_of(":") == '\0') return std::nullopt;
-  const auto minute = cursor.number(2);
-  if (!minute || *minute > 59 || cursor.one_of(":") == '\0') return std::nullopt;
-  const auto second = cursor.number(2);
-  if (!second || *second > 60) return std::nullopt;
-  if (cursor.one_of(".") != '\0' && cursor.skip_digits() == 0) return std::nullopt;
-  return (*hour * 60 + *minute) * 60 + *second;
-}
-
-std::optional<int> read_offset(Cursor& cursor) {
-  if (cursor.one_of("Zz") != '\0') return 0;
-  const char sign = cursor.one_of("+-");
-  if (sign == '\0') return std::nullopt;
-  const auto hour = cursor.number(2);
-  if (!hour || *hour > 23 || cursor.one_of(":") == '\0') return std::nullopt;
-  const auto minute = cursor.number(2);
-  if (!minute || *minute > 59) return std::nullopt;
-  const int seconds = (*hour * 60 + *minute) * 60;
-  return sign == '-' ? -seconds : seconds;
-}
-
 }  // namespace
 
 Result<ObjectMeta> read_metadata(const Tree& object) {
@@ -176,25 +105,10 @@ bool is_object_name(std::string_view name) {
          });
 }
 
-std::optional<std::int64_t> parse_time(std::string_view text) {
-  Cursor cursor(text);
-  const auto date = read_date(cursor);
-  if (!date || cursor.one_of("Tt ") == '\0') return std::nullopt;
-  const auto clock = read_clock(cursor);
-  if (!clock) return std::nullopt;
-  const auto offset = read_offset(cursor);
-  if (!offset || !cursor.at_end()) return std::nullopt;
-  return std::int64_t{date->time_since_epoch().count()} * 86400 + *clock - *offset;
-}
+std::optional<std::int64_t> parse_time(std::string_view text) { return doc::parse_rfc3339(text); }
 
 std::string format_time(std::int64_t seconds) {
-  const auto time = std::chrono::sys_seconds(std::chrono::seconds(seconds));
-  const auto day = std::chrono::floor<std::chrono::days>(time);
-  const std::chrono::year_month_day date(day);
-  const auto rest = (time - day).count();
-  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}Z", static_cast<int>(date.year()),
-                     static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()),
-                     rest / 3600, rest / 60 % 60, rest % 60);
+  return std::format("{:%FT%TZ}", std::chrono::sys_seconds(std::chrono::seconds(seconds)));
 }
 
 Tree text(std::string_view value) { return Tree::string(std::string(value)); }

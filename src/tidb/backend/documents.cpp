@@ -303,6 +303,16 @@ std::vector<Tree*> configs_of(Tree& spec) {
 
 }  // namespace
 
+void check_config_limits(Documents& side, Diagnostics& errors) {
+  std::vector<Tree*> configs = configs_of(side.values);
+  for (Tree& object : side.objects) collect_configs(object, "", configs);
+  for (const Tree* config : configs) {
+    if (const Status depth = doc::check_toml_depth(config->text()); !depth)
+      errors.add("E015", "-", "the configuration cannot be read: " + depth.error().message,
+                 config->place());
+  }
+}
+
 Status set_through_config(Tree& spec, std::string_view assignment) {
   struct Spelling {
     Tree table;
@@ -325,8 +335,16 @@ Status set_through_config(Tree& spec, std::string_view assignment) {
     const auto original = i < originals.size() && originals[i].table == config
                               ? originals.begin() + static_cast<std::ptrdiff_t>(i)
                               : std::ranges::find(originals, config, &Spelling::table);
-    config = original != originals.end() ? original->written
-                                         : Tree::string(doc::emit_toml(config), config.place());
+    if (original != originals.end()) {
+      config = original->written;
+      continue;
+    }
+    const bool was_toml = configs.size() == originals.size() && originals[i].table.is_map() &&
+                          originals[i].written.as_string();
+    auto text =
+        was_toml ? doc::edit_toml(originals[i].written.text(), config) : doc::emit_toml(config);
+    if (!text) return fail(text.error());
+    config = Tree::string(std::move(*text), config.place());
   }
   spec = std::move(edited);
   return {};

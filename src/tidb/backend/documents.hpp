@@ -65,6 +65,10 @@ const doc::Tree* find_block(const doc::Tree& spec, Component component);
 /// Adds or replaces the block. A null `block` removes it.
 void set_block(doc::Tree& spec, Component component, doc::Tree block);
 
+/// Adds E015 for each TOML configuration that is beyond our limits. It may be valid for the
+/// operator.
+void check_config_limits(Documents& side, Diagnostics& errors);
+
 /// Applies PATH=VALUE to a spec or a values file. The path may lead into the TOML text of a
 /// component. A configuration that changes is written as text, because v2 accepts nothing else, and
 /// v1 silently drops every key of a mapping that its older Go types lack.

@@ -293,6 +293,8 @@ class Loader {
     keep_assigned_objects(current, desired, request_.sets);
     const Documents unset = request_.sets.empty() ? Documents() : desired;
     apply_sets(desired, request_.sets, request_.name, errors_);
+    check_config_limits(desired, errors_);
+    if (errors_.empty()) check_config_limits(current, errors_);
     result_.current_documents = std::move(current);
     result_.desired_documents = std::move(desired);
     current_ = normalized(result_.current_documents, result_.desired_documents);
