@@ -13,6 +13,7 @@
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
 #include "kube/objects.hpp"
+#include "kubectl/json_fault.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -147,9 +148,10 @@ Listing failed_listing(const std::set<std::string>& namespaces, const Failure& f
   return listing;
 }
 
-Failure invalid_list(std::string_view verb, std::string_view subject) {
+Failure invalid_list(std::string_view verb, std::string_view subject, std::string_view item) {
+  const std::string fault = item.empty() ? "" : ": " + json_fault(item);
   return {Failure::Kind::Other,
-          fmt::format("kubectl {} {} did not print a JSON List", verb, subject)};
+          fmt::format("kubectl {} {} did not print a JSON List{}", verb, subject, fault)};
 }
 
 std::string without_fields(std::string_view object, Keys skipped) {
@@ -222,18 +224,22 @@ Reply<Objects> Client::call_for_objects(Words arguments) {
 Reply<void> Client::call_for_items(const Words& arguments,
                                    const std::function<void(doc::Tree)>& take, Keys skipped,
                                    bool (*needs_all)(const doc::Tree&)) {
-  bool is_valid = true;
+  std::string invalid_item;
   ItemSplitter splitter(skipped, [&](std::string_view item, std::string_view whole_item) {
+    if (!invalid_item.empty()) return;
     auto parsed = doc::parse_json(item, "");
     if (parsed && needs_all != nullptr && needs_all(parsed->front()))
       parsed = doc::parse_json(whole_item, "");
-    is_valid = is_valid && parsed && parsed->size() == 1;
-    if (is_valid) take(std::move(parsed->front()));
+    if (parsed && parsed->size() == 1) {
+      take(std::move(parsed->front()));
+    } else {
+      invalid_item = whole_item;
+    }
   });
   auto done =
       call({command_line(arguments), [&](std::string_view bytes) { splitter.feed(bytes); }}, false);
-  if (!done || (is_valid && splitter.is_complete())) return done;
-  return std::unexpected(invalid_list(arguments[0], arguments[1]));
+  if (!done || (invalid_item.empty() && splitter.is_complete())) return done;
+  return std::unexpected(invalid_list(arguments[0], arguments[1], invalid_item));
 }
 
 Reply<void> Client::list(const Words& arguments, const std::function<void(doc::Tree)>& take,
@@ -256,19 +262,23 @@ Reply<void> Client::list_texts(
     Words arguments, std::chrono::seconds time_limit,
     const std::function<void(std::string_view, std::string_view)>& take) {
   static constexpr auto kContents = std::to_array<std::string_view>({"metadata", "spec", "status"});
-  bool is_valid = true;
+  std::string invalid_item;
   ItemSplitter splitter(kContents, [&](std::string_view outline, std::string_view whole_item) {
+    if (!invalid_item.empty()) return;
     const auto parsed = doc::parse_json(outline, "");
-    is_valid = is_valid && parsed && parsed->size() == 1;
-    if (is_valid) take(text_at(parsed->front(), {"kind"}), whole_item);
+    if (parsed && parsed->size() == 1) {
+      take(text_at(parsed->front(), {"kind"}), whole_item);
+    } else {
+      invalid_item = whole_item;
+    }
   });
 
   arguments.insert(arguments.begin(), "get");
   arguments.emplace_back("--output=json");
   const auto feed = [&](std::string_view bytes) { splitter.feed(bytes); };
   auto done = call({command_line(arguments), feed, {}, time_limit}, false);
-  if (!done || (is_valid && splitter.is_complete())) return done;
-  return std::unexpected(invalid_list(arguments[0], arguments[1]));
+  if (!done || (invalid_item.empty() && splitter.is_complete())) return done;
+  return std::unexpected(invalid_list(arguments[0], arguments[1], invalid_item));
 }
 
 Listing Client::list_in(const std::set<std::string>& namespaces, const Words& arguments,

@@ -44,7 +44,8 @@ struct Listing {
 /// Whether Client::list_in begins with one call for all namespaces.
 bool is_cluster_wide(const std::set<std::string>& namespaces);
 Listing failed_listing(const std::set<std::string>& namespaces, const Failure& failure);
-Failure invalid_list(std::string_view verb, std::string_view subject);
+/// `item` is the text of the object that cannot be parsed, or empty if the list is incomplete.
+Failure invalid_list(std::string_view verb, std::string_view subject, std::string_view item);
 /// The JSON of an object, as Client::list would pass it on.
 std::string without_fields(std::string_view object, Keys skipped);
 

@@ -97,6 +97,14 @@ class JoinedLists(ReadOnlyTest):
             self.respond(name, as_list(self.lists[name]).replace('"name":', '"name"'))
             self.assertIn(f"kubectl get {name} did not print a JSON List", self.read()[1])
 
+    def test_invalid_object_is_named(self):
+        self.serve(**self.lists)
+        crashed = {"kind": "Pod", "metadata": {"name": "app", "namespace": "media"}, "status": {"message": "hunter2"}}
+        self.respond("pods", as_list([*self.lists["pods"], crashed]).replace("hunter2", "hunter2\t"))
+        errors = self.read()[1]
+        self.assertIn("media/app, at status.message: invalid JSON: ", errors)
+        self.assertNotIn("hunter2", errors)
+
     def test_timeout_costs_one_more_call(self):
         timeout = "Unable to connect to the server: i/o timeout"
         self.read(f"echo '{timeout}' >&2; exit 1")

@@ -70,7 +70,8 @@ std::optional<Reply<void>> JoinedLists::pass_on(const Namespaces& scope, const L
   if (entry.empty()) return std::nullopt;
   for (Texts& texts = entry.mapped(); !texts.empty(); texts.pop_front()) {
     auto parsed = doc::parse_json(texts.front(), "");
-    if (!parsed) return Reply<void>(std::unexpected(invalid_list("get", kind.resource)));
+    if (!parsed)
+      return Reply<void>(std::unexpected(invalid_list("get", kind.resource, texts.front())));
     take(std::move(parsed->front()));
   }
   return Reply<void>();
