@@ -71,6 +71,7 @@ ballast_script_test(operator/coverage operator operator/coverage_test.py --bin "
 ballast_script_test(operator/summaries operator scripts/summaries.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/directories operator operator/directories_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/samples operator operator/samples_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(operator/replacements operator operator/replacements_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/manual-changes operator operator/manual_changes_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/stages operator operator/stages_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 # In these clusters, a fault and the timing of new pods make the operator choose other coordinators.

@@ -369,7 +369,7 @@ void declare_commands(CLI::App& app, PlannerBindings& bindings) {
                   "The nodes will come back, so replace nothing; this is the default");
   drain
       ->add_flag("--permanent", options.is_permanent,
-                 "FoundationDB: replace the process groups for good")
+                 "Replace the process groups, PD members and stores for good")
       ->group(kCommonGroup);
   for (CLI::App* command : {plan, status, analyze, drain, roll}) {
     // The inherited help flag is in CLI11's default group, whose name depends on its release.

@@ -20,6 +20,7 @@ COMMANDS = (
     "hfdb drain --current data/fdb/density --node node-2 --permanent",
     "hfdb roll --current data/fdb/density",
     "htidb drain --current data/tidb/ledger --node node-1",
+    "htidb drain data/tidb/billing --node node-0 --permanent",
     "htidb roll --current data/tidb/ledger",
 )
 # Each pattern matches the code of a harmless finding, followed by its line with a ^ at its position.

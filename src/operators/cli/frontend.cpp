@@ -144,7 +144,7 @@ engine::OrErrors<InputSet> Frontend::read(const engine::Request& request,
                                           std::string_view command) const {
   InputFiles given = settings.inputs;
   given.ignores_desired = command == "roll" || command == "groups" || command == "fix-addresses" ||
-                          (command == "drain" && !settings.is_permanent);
+                          (command == "drain" && !(settings.is_permanent && given.is_fdb));
   given.takes_desired = !given.ignores_desired && !database->is_drain(*this) &&
                         !request.asks<engine::Roll, engine::JoinPool>();
   // A goal edits one cluster, but its state must not lose the others.

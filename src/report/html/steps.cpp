@@ -184,8 +184,9 @@ class StepsPrinter {
     };
     for (const plan::Command& command : step.commands) {
       if (command.use == plan::CommandUse::Check && !has_checks_) continue;
-      add(command_word(plan_.system, command.use), command.text,
-          command.use == plan::CommandUse::Hand && is_run_by_user(plan_.system));
+      add(command_word(plan_.system, step, command.use), command.text,
+          command.use == plan::CommandUse::Hand &&
+              (is_run_by_user(plan_.system) || is_by_hand(step)));
     }
     for (const plan::Gate& gate : step.done_when) {
       add("done when", names_.shorten(gate.text), false);

@@ -45,7 +45,8 @@ struct ScriptHead {
 std::string script_functions(const ScriptHead& head);
 
 // The shell format. For Ganeti, the script runs the steps in order and verifies each one. For a
-// system with an operator, it changes nothing and only waits for one step after the other.
+// system with an operator, it waits for one step after the other, and runs only the commands of
+// those that the user must perform.
 
 namespace {
 
@@ -176,7 +177,13 @@ class ScriptPrinter {
           "name.");
     }
     if (plan_.steps.empty()) return line("set -eu");
-    if (is_watch_) {
+    if (std::ranges::any_of(plan_.steps, is_by_hand)) {
+      line("#");
+      comment(
+          "This script deletes data. It deletes a volume only after its store or member has left");
+      comment("the database. It skips the steps that are done, so you can run it again.");
+      if (!plan::changed_fields(plan_).empty()) comment("Apply the edit yourself.");
+    } else if (is_watch_) {
       line("#");
       comment("This script changes nothing. Apply the change yourself; the operator then performs");
       comment("the steps, and this script waits for each of them.");
@@ -217,9 +224,13 @@ class ScriptPrinter {
     for (const std::string_view tool : kTools) {
       const std::string word = std::string(tool) + " ";
       const bool is_used = std::ranges::any_of(plan_.steps, [&](const plan::Step& step) {
-        return std::ranges::any_of(step.done_when, [&](const plan::Gate& gate) {
-          return gate.command.find(word) != std::string::npos;
-        });
+        return std::ranges::any_of(step.done_when,
+                                   [&](const plan::Gate& gate) {
+                                     return gate.command.find(word) != std::string::npos;
+                                   }) ||
+               (is_by_hand(step) && std::ranges::any_of(step.commands, [&](const auto& command) {
+                  return command.text.contains(word);
+                }));
       });
       if (is_used) text += (text.empty() ? "" : " ") + std::string(tool);
     }
@@ -286,10 +297,11 @@ class ScriptPrinter {
       comment(fmt::format("{}{}{}", word, word.empty() ? "" : ": ", fact.text));
     }
     for (const plan::Command& command : step.commands) {
-      const bool is_run = !is_watch_ && command.use != plan::CommandUse::Watch &&
+      const bool is_run = (!is_watch_ || is_by_hand(step)) &&
+                          command.use != plan::CommandUse::Watch &&
                           command.use != plan::CommandUse::Undo;
       if (!is_run)
-        comment(fmt::format("{}: {}", command_word(plan_.system, command.use), command.text));
+        comment(fmt::format("{}: {}", command_word(plan_.system, step, command.use), command.text));
     }
     return title;
   }
@@ -305,15 +317,27 @@ class ScriptPrinter {
       line(fmt::format("  resync {} {} {} {}", step.n, more_seconds_, shell_word(step.subject.name),
                        shell_word(step.cost.links.front().to)));
     }
+    const bool may_be_done = is_by_hand(step) && has_gate(step) && !step.commands.empty();
+    if (may_be_done) print_unless_done(step);
     print_actions(step);
+    if (may_be_done) line("  fi");
     print_gates(step);
     line("fi");
+  }
+
+  /// A query can also fail because its object does not exist yet, so the commands then run. Each of
+  /// them is safe to repeat.
+  void print_unless_done(const plan::Step& step) {
+    const auto test = [](const plan::Gate& gate) { return "{ " + one_line(gate.command) + "; }"; };
+    line(fmt::format("  holds() {{ {}; }}", joined(step.done_when, " && ", test)));
+    line("  if ! ask 60; then");
+    line("  : >\"$work/ok\"");
   }
 
   void print_actions(const plan::Step& step) {
     bool does_something = has_gate(step);
     for (const plan::Command& command : step.commands) {
-      if (is_watch_) break;
+      if (is_watch_ && !is_by_hand(step)) break;
       if (command.use == plan::CommandUse::Wait) {
         print_wait(step, command.condition, command.text);
       } else if (command.use == plan::CommandUse::Hand) {

@@ -168,10 +168,12 @@ class MarkdownPrinter {
   void print_commands(const plan::Step& step) {
     std::vector<std::string> lines;
     for (const plan::Command& command : step.commands) {
-      const bool is_run = command.use == plan::CommandUse::Hand && is_run_by_user(plan_.system);
-      lines.push_back(
-          is_run ? command.text
-                 : fmt::format("# {}: {}", command_word(plan_.system, command.use), command.text));
+      const bool is_run = command.use == plan::CommandUse::Hand &&
+                          (is_run_by_user(plan_.system) || is_by_hand(step));
+      lines.push_back(is_run
+                          ? command.text
+                          : fmt::format("# {}: {}", command_word(plan_.system, step, command.use),
+                                        command.text));
     }
     for (const plan::Gate& gate : step.done_when) {
       lines.push_back("# done when: " + gate.text);

@@ -169,7 +169,7 @@ class TextPrinter {
     }
     if (!options_.with_commands) return lines;
     for (const plan::Command& command : step.commands) {
-      add(command_word(plan_.system, command.use), command.text);
+      add(command_word(plan_.system, step, command.use), command.text);
       if (!command.text.empty()) lines.back().is_command = true;
     }
     return lines;

@@ -230,8 +230,9 @@ bool is_recovery(const plan::Plan& plan) {
 
 bool is_temporary_drain(const plan::Plan& plan) {
   if (plan.system == plan::System::Pool) return false;
-  // A blocked drain has no steps. That of TiDB is always temporary.
+  // A blocked drain has no steps. That of TiDB does not record `temporary`.
   const auto has = [&](const char* option) { return plan.options.find(option) != nullptr; };
+  if (has("permanent")) return false;
   if (plan.steps.empty())
     return !plan.blocked.empty() &&
            (plan.system == plan::System::Tidb ? has("node") || has("zone") : has("temporary"));

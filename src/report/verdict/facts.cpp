@@ -118,8 +118,9 @@ std::string_view word_of(FactKind kind) {
 
 bool is_alarm(FactKind kind) { return kind == FactKind::Unprotected || kind == FactKind::Risk; }
 
-std::string_view command_word(plan::System system, plan::CommandUse use) {
-  return use == plan::CommandUse::Hand ? table_of(system).command_word : to_string(use);
+std::string_view command_word(plan::System system, const plan::Step& step, plan::CommandUse use) {
+  if (use != plan::CommandUse::Hand) return to_string(use);
+  return is_by_hand(step) ? "run" : table_of(system).command_word;
 }
 
 std::vector<std::string> blocked_lines(const plan::Blocked& blocked) {

@@ -36,9 +36,13 @@ std::string_view word_of(FactKind kind);
 /// Is it something that may cost data or service?
 bool is_alarm(FactKind kind);
 
+/// The key in Step::system of a step that the user performs, although the system has an operator.
+inline constexpr const char* kByHand = "by_hand";
+inline bool is_by_hand(const plan::Step& step) { return step.system.find(kByHand) != nullptr; }
+
 /// What is printed before a command: "run", "check", "watch", "undo"; "the operator runs" where
 /// nobody else does.
-std::string_view command_word(plan::System system, plan::CommandUse use);
+std::string_view command_word(plan::System system, const plan::Step& step, plan::CommandUse use);
 
 /// Lines of a blocked entry below its own: who waits for whom, remedies with what they set and run
 /// (indented by two blanks).

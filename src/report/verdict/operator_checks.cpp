@@ -367,7 +367,7 @@ void add_tidb_consequences(const plan::Plan& plan, Consequences& found) {
                                    ? "the older version can damage the data"
                                    : "TiDB does not support downgrades");
   const auto is_replacement = [](const plan::Step& step) {
-    return step.reason.code == "VOLUME_REPLACED";
+    return step.reason.code == "VOLUME_REPLACED" || step.reason.code == "INSTANCE_REPLACED";
   };
   if (std::ranges::any_of(plan.steps, is_replacement))
     found.lasting.emplace_back("the old PVCs are deleted");

@@ -359,6 +359,8 @@ void find_kept_offline_stores(const Examined& at, judge::Conditions& found) {
       const Store* store = at.live.store_of(set.component, pod.name);
       if (store == nullptr || store->state != StoreState::Offline || !keeps_pod(at.spec, set, pod))
         continue;
+      if (const auto& asked = at.input.options.by_hand; asked && asked->pods.contains(pod.name))
+        continue;
       std::string text = store_text(*store) +
                          (is_pd_only(at.live) ? " is being removed"
                                               : " is Offline, although the spec keeps its pod");

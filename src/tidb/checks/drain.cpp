@@ -15,7 +15,6 @@
 #include "plan/gate.hpp"
 #include "plan/query.hpp"
 #include "tidb/model/live.hpp"
-#include "tidb/model/releases.hpp"
 #include "tidb/simulation/pd/store_labels.hpp"
 #include "tidb/simulation/review.hpp"
 
@@ -362,38 +361,6 @@ class DrainPlanner {
                               subject_of(one)});
   }
 
-  /// Both manuals replace a member or store whose local volume is lost with its node.
-  std::string replacement_of(const DrainedPod& one) const {
-    const ComponentRow& row = row_of(one.set->component);
-    const std::string& pod = one.pod->name;
-    if (input_.options.profile == Profile::V2) {
-      const std::string instance = one.set->name + pod.substr(one.set->statefulset.size());
-      return fmt::format(
-          "Run {}{}",
-          kubectl(input_, fmt::format("delete {} {} --wait=false", row.name, shell_word(instance))),
-          row.is_store() ? "; before operator " + release_name(since_v2::kGroupDrain) +
-                               ", also set its spec.offline to true. Wait until it is gone"
-                         : "");
-    }
-    if (row.is_member())
-      return fmt::format(
-          "Run {}; then delete its PVCs and the pod",
-          pdctl(input_, "member delete name " + shell_word(member_name(input_, pod))));
-    const Store* store = live_.store_of(pod);
-    const auto remains = [&](const Store& other) {
-      return !other.tiflash && other.state == StoreState::Up && !stops(other.pod);
-    };
-    const bool needs_store =
-        row.holds_regions() && std::ranges::count_if(live_.stores, remains) < input_.max_replicas;
-    return fmt::format(
-        "{}Run {}; when the store is Tombstone, delete its PVCs and the pod",
-        needs_store
-            ? fmt::format("Scale TiKV out until {} other stores are Up. ", input_.max_replicas)
-            : "",
-        pdctl(input_, "store delete " +
-                          (store != nullptr && store->id != 0 ? std::to_string(store->id) : "ID")));
-  }
-
   void stop_pods() {
     for (const DrainedPod& one : pods_) {
       const ComponentRow& row = row_of(one.set->component);
@@ -455,10 +422,7 @@ class DrainPlanner {
       warn_of_pending(one, is_bound ? "its volume is local to " + one.pod->node : eviction.cause);
       if (const ComponentRow& row = row_of(one.set->component);
           is_bound && (row.is_member() || row.is_store()))
-        removals_.push_back(
-            {"N-NODE-REMOVAL",
-             fmt::format("if {} does not return, replace {} between the cordon and the drain. {}",
-                         one.pod->node, name, replacement_of(one))});
+        tied_.push_back(name);
     }
   }
 
@@ -469,7 +433,11 @@ class DrainPlanner {
       return c == Component::Tidb || (input_.options.profile == Profile::V2 &&
                                       (c == Component::Tikv || c == Component::Ticdc));
     });
-    append_all(plan_.notes, removals_);
+    if (!tied_.empty())
+      plan_.notes.push_back(
+          {"N-NODE-REMOVAL",
+           fmt::format("if the node does not return, add --permanent to plan the replacement of {}",
+                       listed(tied_))});
     wave_.end_with_notes(
         wave_.procedure().preparations.empty() ? "then, " : "when the leaders have moved, ",
         has_empty_dir, "");
@@ -483,7 +451,7 @@ class DrainPlanner {
   plan::Plan& plan_;
   std::vector<DrainedPod> pods_;
   std::vector<std::string> unplaced_;  ///< the pods whose node or zone is not known
-  std::vector<CodedText> removals_;    ///< what to do instead if a node does not return
+  std::vector<std::string> tied_;      ///< the members and stores with local volumes
   operators::WaveWriter wave_{plan_};
   Assessment state_;  ///< while the pods are down
   std::string new_leader_ = live_.leader;

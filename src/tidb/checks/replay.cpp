@@ -33,7 +33,10 @@ std::optional<plan::Problem> Rules::ending() const {
 plan::ReplayReport replay(const Input& input, const Outcome& outcome) {
   const auto rules = input.options.profile == Profile::V2 ? group_rules(input, outcome)
                                                           : set_rules(input, outcome);
-  return plan::replay_steps(outcome.made(), *rules, std::ranges::all_of(outcome.steps, is_step));
+  // A drain leaves the operator's other work out, so it need not end in the desired state.
+  const bool is_drain = input.options.by_hand && !input.options.by_hand->follows_edit();
+  return plan::replay_steps(outcome.made(), *rules,
+                            !is_drain && std::ranges::all_of(outcome.steps, is_step));
 }
 
 namespace {

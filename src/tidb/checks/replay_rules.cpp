@@ -69,6 +69,7 @@ class GroupRules final : public Rules {
       for (auto& [key, group] : groups_) group.away = 0;
       away_ = 0;
     }
+    if (!step.component) return;
     const Key key{*step.component, step.set};
     const bool moves = is_scaling(step) || step.action == Action::MarkInstance ||
                        step.action == Action::RestartPod;
@@ -78,6 +79,7 @@ class GroupRules final : public Rules {
       return;
     if (found == groups_.end()) return breaks("the group does not exist");
     Tally& group = found->second;
+    if (step.is_by_hand && is_scaling(step)) return replace(key, group, step);
     if (step.action == Action::UpdateTemplate) group.told = true;
     if (step.action == Action::ScaleOut) out(key, group, step);
     if (step.action == Action::ScaleIn) in(key, group, step);
@@ -120,6 +122,23 @@ class GroupRules final : public Rules {
     if (group.changes && !group.told) return breaks("the new template is not written yet");
     ++group.updated;
     join(key, step.object);
+  }
+
+  /// The user can delete any instance, and the group then creates an up-to-date one.
+  void replace(const Key& key, Tally& group, const Line& step) {
+    if (step.replicas_before != existing(group)) return breaks("the replica counts do not match");
+    if (step.action == Action::ScaleOut) {
+      group.updated += step.replicas_after - step.replicas_before;
+      if (step.replicas_after == step.replicas_before) members_.erase(step.object);
+      return join(key, step.object);
+    }
+    if (group.known.erase(step.object) == 0) return breaks("the instance does not exist");
+    if (group.leaving.contains(step.object)) {
+      --(group.marked > 0 ? group.marked : group.offline);
+    } else {
+      --(group.outdated > 0 ? group.outdated : group.updated);
+    }
+    leave_database(key, step.object);
   }
 
   static std::int64_t existing(const Tally& group) {
@@ -174,12 +193,16 @@ class GroupRules final : public Rules {
       if (group.updated <= wished) return breaks("a desired instance is removed");
       --group.updated;
     }
+    leave_database(key, step.object);
+  }
+
+  void leave_database(const Key& key, const std::string& pod) {
     if (is_member(key.first)) {
-      leave(members_, key, step.object);
+      leave(members_, key, pod);
       require_majority(well(members_) - away_, all(members_));
     }
     if (holds_regions(key.first)) {
-      leave(stores_, key, step.object);
+      leave(stores_, key, pod);
       require_stores(well(stores_));
     }
   }
@@ -391,7 +414,7 @@ class SetRules final : public Rules {
     if (!state.pods.contains(step.ordinal)) return breaks("the pod does not exist");
 
     if (step.action == Action::ScaleOut) {
-      if (state.deleted ? state.deleted != step.ordinal : !live->is_replacing)
+      if (state.deleted ? state.deleted != step.ordinal : !live->is_replacing && !step.is_by_hand)
         return breaks("the pod was not deleted");
       state.deleted.reset();
       state.updated.insert(step.ordinal);

@@ -6,7 +6,9 @@
 #include "operators/cli/planner.hpp"
 #include "operators/cli/settings.hpp"
 #include "tidb/backend/canonical.hpp"
+#include "tidb/checks/remedies.hpp"
 #include "tidb/model/releases.hpp"
+#include "tidb/simulation/replacement.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -102,6 +104,14 @@ Status set_pd_url(std::string& into, OptionValue given) {
   return {};
 }
 
+cli::Option permanent(Settings& s) {
+  return cli::field::flag(s.is_permanent).then([&s] {
+    if (!s.is_permanent) return;
+    s.drain.is_temporary = false;
+    s.request.effects.emplace_back(FixEffect(allow_member_replacement));
+  });
+}
+
 // clang-format off
 cli::OptionTable database_rows(Settings& s, Options& own) {
   return {
@@ -115,8 +125,10 @@ cli::OptionTable database_rows(Settings& s, Options& own) {
       Option{"zone", "drain", cli::common(kStateHeading), InPlan::Reapplied,
        cli::field::texts(s.drain.zones, "NAME", "none").as_list(cli::ListKind::Names).unwrapped_if_single(),
        "drain all nodes of this zone together; repeatable"}.for_one_cluster(),
-      {"temporary", "drain", kStateHeading, InPlan::No, cli::field::action([] {}),
-       "the nodes come back, so nothing is replaced; this is the default"},
+      Option{"temporary", "drain", kStateHeading, InPlan::No, cli::field::action([] {}),
+       "the nodes come back, so nothing is replaced; this is the default"}.excluding({"permanent"}),
+      Option{"permanent", "plan drain kubectl", cli::common(kStateHeading), InPlan::Reapplied, permanent(s),
+       "replace the members and stores of the nodes, or the PD members that cannot follow the edit"}.excluding({"goal"}),
   };
 }
 
@@ -195,6 +207,8 @@ cli::Usage usage() {
        "  # Check the health, or plan the drain of a Kubernetes node.",
        "  { pd-ctl store; pd-ctl health; pd-ctl config show; } | htidb status -",
        "  htidb drain DIR --node worker-7",
+       "  # Write a script that replaces the stores and PD members of a node for good.",
+       "  htidb drain DIR --node worker-7 --permanent --format shell > replace.sh",
        "  # Plan an edit, or the change to an edited manifest.",
        "  htidb plan DIR --set tikv.limits.memory=32Gi --set tikv.config.log.level=warn",
        "  htidb plan DIR --set 'tidb.env[GOGC].value=200'",

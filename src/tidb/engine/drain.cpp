@@ -11,6 +11,7 @@
 #include "tidb/checks/remedies.hpp"
 #include "tidb/engine/questions.hpp"
 #include "tidb/model/live.hpp"
+#include "tidb/simulation/replacement.hpp"
 #include <fmt/format.h>
 #include <set>
 
@@ -40,7 +41,7 @@ Status check_nodes(const LoadedCluster& cluster, const Live& live,
                    const std::vector<std::string>& nodes) {
   std::set<std::string> placed;
   for (const LiveSet& set : all_sets(live)) {
-    for (const LivePod& pod : set.pods) placed.insert(pod.node);
+    for (const LivePod& pod : set.pods) placed.insert(home_node(live, set, pod));
   }
   placed.erase("");
   std::vector<std::string> known(placed.begin(), placed.end());
@@ -80,9 +81,32 @@ plan::Plan work_left(Input input) {
   return plan_of(input, plan_cluster(input), {}, Value::map());
 }
 
+engine::Answer permanent_drain(const LoadedCluster& cluster, const engine::Drain& drain) {
+  Input input = cluster.input();
+  const Live& live = input.live;
+  // A node that a replacement has emptied may be deleted by now.
+  const Status known = cluster.request.may_have_begun && live.pods_known
+                           ? Status()
+                           : check_nodes(cluster, live, drain.nodes);
+  const auto scope = known.and_then([&] { return drain_scope(live, drain.nodes, drain.zones); });
+  if (!scope)
+    return engine::rejection(
+        {"E015", drain.zones.empty() ? "--node" : "--zone", scope.error().message});
+
+  const auto lacks_id = [](const Store& store) { return store.id == 0; };
+  if (!input.current || scope->nodes.empty() || !live.stores_known || !live.members_known ||
+      std::ranges::any_of(live.stores, lacks_id))
+    return engine::rejection({"E015", "--permanent",
+                              "a replacement needs the running cluster, its pods, and the output "
+                              "of pd-ctl store, member and health"});
+  return drain_permanently(cluster, std::move(input), *scope);
+}
+
 }  // namespace
 
 engine::Answer respond(const LoadedCluster& cluster, const engine::Drain& drain) {
+  if (!drain.is_temporary) return permanent_drain(cluster, drain);
+
   const Input input = cluster.input();
   const std::vector<std::string> nodes =
       is_pd_only(input.live) ? hosts_named(input.live, drain.nodes) : drain.nodes;

@@ -12,6 +12,7 @@
 #include "tidb/checks/replay.hpp"
 #include "tidb/checks/survival.hpp"
 #include "tidb/engine/questions.hpp"
+#include "tidb/simulation/replacement.hpp"
 #include "tidb/simulation/review.hpp"
 #include "tidb/simulation/v1/engine.hpp"
 #include "tidb/state/next_state.hpp"
@@ -137,7 +138,15 @@ engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const Input
 }
 
 engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*/) {
-  const Input input = cluster.input();
+  Input input = cluster.input();
+  auto& by_hand = input.options.by_hand;
+  if (by_hand && cluster.request.saved != nullptr)
+    by_hand->pods = saved_members(*cluster.request.saved, input.live);
+  if (by_hand && !needs_new_members(input)) by_hand.reset();
+  return answer_edit(cluster, input);
+}
+
+engine::Answer answer_edit(const LoadedCluster& cluster, const Input& input) {
   auto planned = checked_plan(cluster, input);
   if (!planned) return std::unexpected(planned.error());
 
@@ -162,6 +171,10 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*
 }
 
 engine::Answer respond(const LoadedCluster& cluster, const engine::Undo& undo) {
+  if (undo.drain && !undo.drain->is_temporary)
+    return engine::rejection({"", "-",
+                              "a replacement cannot be undone. Under operator v1, pd-ctl store "
+                              "cancel-delete keeps a store that is still Offline"});
   if (undo.drain)
     return engine::rejection(
         {"", "-", "to end a drain, uncordon the nodes and remove the evict-leader schedulers"});

@@ -9,6 +9,7 @@
 #include <set>
 #include <span>
 
+#include "core/collect.hpp"
 #include "core/contains.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
@@ -16,6 +17,7 @@
 #include "operators/plan/kube_gates.hpp"
 #include "plan/gate.hpp"
 #include "plan/query.hpp"
+#include "tidb/engine/hand_steps.hpp"
 #include "tidb/engine/to_plan.hpp"
 #include "tidb/model/volumes.hpp"
 #include "tidb/simulation/input.hpp"
@@ -39,6 +41,7 @@ class GateWriter {
         pdctl_(pdctl(input, "")) {}
 
   [[nodiscard]] Gates of(const Line& step) const {
+    if (step.is_by_hand) return is_done_by_hand(step);
     if (step.replaces_volumes) return is_replaced(step);
     switch (step.action) {
       case Action::CreateDiscovery:
@@ -96,6 +99,14 @@ class GateWriter {
 
  private:
   static bool has_drawn_name(const std::string& name) { return name.ends_with('?'); }
+
+  [[nodiscard]] Gates is_done_by_hand(const Line& step) const {
+    Gates gates = hand_step(input_, earlier_, step).done_when;
+    if (step.action == Action::UpdateTemplate && (step.phase > 0 || !step.changes.empty()))
+      append_all(gates, template_changed(step));
+    if (!gates.empty() || !is_scaling(step)) return gates;
+    return step.action == Action::ScaleOut ? is_well(step) : is_gone_from(step);
+  }
 
   /// Its real name may end in a digest of its content.
   [[nodiscard]] plan::Gate config_map(const std::string& name) const {

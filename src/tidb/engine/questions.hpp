@@ -2,6 +2,7 @@
 // The answer to each kind of question, for a cluster that has been loaded.
 #pragma once
 
+#include "tidb/checks/drain.hpp"
 #include "tidb/engine/engine.hpp"
 #include "tidb/engine/to_plan.hpp"
 #include <vector>
@@ -51,6 +52,14 @@ std::string path_prefix(const doc::Tree& object, const ClusterSpec& cluster);
 /// The TidbCluster or group that has the set, or null.
 const doc::Tree* object_of_set(const Documents& side, const ClusterSpec& cluster,
                                const SetSpec& set);
+
+/// The judged plan of an input, with the files that the request asks for.
+engine::Answer answer_edit(const LoadedCluster& cluster, const Input& input);
+/// The input must have a running cluster, and the scope a node.
+engine::Answer drain_permanently(const LoadedCluster& cluster, Input input,
+                                 const DrainScope& scope);
+/// The pods of the PD members that a saved plan replaces, and that PD still has.
+std::set<std::string> saved_members(const plan::Plan& saved, const Live& live);
 
 engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& edit);
 engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal);

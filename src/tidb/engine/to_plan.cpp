@@ -11,8 +11,10 @@
 #include "operators/plan/journal.hpp"
 #include "plan/changes.hpp"
 #include "plan/estimate.hpp"
+#include "report/verdict/facts.hpp"
 #include "tidb/checks/conditions.hpp"
 #include "tidb/checks/drain.hpp"
+#include "tidb/engine/hand_steps.hpp"
 #include "tidb/engine/to_plan.hpp"
 #include "tidb/model/live.hpp"
 
@@ -21,6 +23,8 @@ namespace {
 
 Value system_facts(const Line& step) {
   Value facts = Value::map();
+  if (step.is_by_hand) facts.set(report::kByHand, true);
+  if (step.action == Action::CordonNode) return facts;
   facts.set("component", component_label(step));
   if (!step.set.empty()) facts.set("set", step.set);
   if (step.ordinal >= 0) facts.set("ordinal", step.ordinal);
@@ -44,6 +48,7 @@ plan::Step plan_step(const Line& step) {
   plan::Step result;
   result.action = name_of(step.action);
   result.subject = {std::string(object_kind(step.action)), step.object, set_label(step)};
+  if (step.action == Action::CordonNode) result.subject.group.clear();
   result.reason.code = step.reason_code;
   result.reason.text = step.reason;
   if (step.detail != "-") result.detail = step.detail;
@@ -169,6 +174,8 @@ void add_events(const Input& input, const Outcome& outcome, plan::Plan& plan) {
     if (const std::string name = statefulset_of(input, line); !name.empty())
       step.system.set("statefulset", name);
     step.done_when = gates_of(input, {outcome.steps.data(), &line}, line);
+    if (line.is_by_hand)
+      step.commands = hand_step(input, {outcome.steps.data(), &line}, line).commands;
     if (auto unprotected = unprotected_by(line, number))
       step.unprotected.push_back(std::move(*unprotected));
     const bool is_concurrent = previous != nullptr && is_beside(*previous, line);
@@ -270,6 +277,7 @@ plan::Plan plan_of(const Input& input, const Outcome& outcome, std::vector<plan:
   fill_totals(plan, counts);
   add_layout(input, outcome.steps, {}, plan);
   judge::judge_edit(diagnosis, plan);
+  withhold_commands_if_blocked(plan);
   if (input.options.rate_mib || plan::is_paced(plan))
     plan::estimate_time(plan, {input.options.rate_mib, input.options.parallel});
   return plan;
@@ -373,7 +381,8 @@ std::string text_head(const std::vector<SetSummary>& sets, const plan::Plan& pla
     if (!line.empty()) text += fmt::format("{:4}  {}\n", name_of(c), line);
   }
   const auto has_command_by_hand = [](const plan::Step& step) {
-    return contains(step.commands, plan::CommandUse::Hand, &plan::Command::use);
+    return !report::is_by_hand(step) &&
+           contains(step.commands, plan::CommandUse::Hand, &plan::Command::use);
   };
   if (std::ranges::any_of(plan.steps, has_command_by_hand)) {
     text +=

@@ -122,6 +122,7 @@ constexpr auto kActions = std::to_array<ActionRow>({
     {"stop-pods", "group"},
     {"start-pods", "group"},
     {"modify-volume", "claim"},
+    {"cordon-node", "node"},
 });
 
 }  // namespace

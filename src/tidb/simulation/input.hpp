@@ -22,6 +22,17 @@
 
 namespace ballast::tidb {
 
+/// The pods that the user replaces; see replacement.hpp.
+struct HandReplacement {
+  std::set<std::string> nodes{};  ///< that leave for good
+  std::set<std::string> pods{};
+  /// For each StatefulSet or group that a drain concerns, the pods that it gets for a while.
+  std::map<std::string, std::int64_t> spares{};
+
+  /// Then the simulation adds the PD members that cannot follow the edit to `pods`.
+  [[nodiscard]] bool follows_edit() const { return nodes.empty(); }
+};
+
 /// What a simulation is run with: the user's options, and what the engine derives from the inputs.
 struct PlanOptions : operators::PlanMode, Options {
   Profile profile = Profile::V16;
@@ -34,8 +45,8 @@ struct PlanOptions : operators::PlanMode, Options {
   bool reads_storage_classes = true;
   bool reads_volumes = true;
   std::uint64_t scheduler_strategy = 0;  ///< see kube::Scheduler::follow
-  bool wants_advice =
-      true;  ///< false if only the verdict is needed, because advice costs forecasts
+  bool wants_advice = true;              ///< advice in warnings costs further forecasts
+  std::optional<HandReplacement> by_hand{};
 
   bool advanced_statefulset() const { return features.contains("AdvancedStatefulSet"); }
 };
@@ -88,7 +99,8 @@ enum class Action : std::uint8_t {
   Deferred,
   StopPods,   // v2: the cluster is suspended
   StartPods,  // v2: the cluster is resumed
-  ModifyVolume
+  ModifyVolume,
+  CordonNode
 };
 std::string_view name_of(Action action);
 /// The kind of object that the action changes, such as "pod".
@@ -127,7 +139,8 @@ struct Line {
   std::optional<std::int64_t> bytes;  // to copy; none: not known
   std::int64_t replicas_before = 0;   // scale-in, scale-out
   std::int64_t replicas_after = 0;
-  std::int64_t count = 0;        // pods of create-statefulset, records of failover-clear
+  std::int64_t count = 0;        // pods of create-statefulset, records of failover-clear, or
+                                 // the healthy members that a replacement by hand leaves
   bool forced = false;           // of a forced update: no rule of scaling or restarting holds
   bool evicts = false;           // scale-in: leaders are taken from the store first
   bool until_ready = false;      // wait: it ends once the pod is Ready
@@ -149,6 +162,9 @@ struct Line {
   /// keeps its replicas. An update-template recreates the StatefulSet with new PVC templates.
   bool replaces_volumes = false;
   bool has_old_volumes = false;  ///< scale-out: the pod gets volumes that are replaced later
+  bool is_by_hand = false;       ///< the user performs the step, or waits for it
+  std::string replaced_pod{};    ///< by hand, in this step and its counterpart
+  bool follows_restart = false;  ///< the operator restarts that pod first, and it stays Pending
 };
 
 std::string component_label(const Line& line);

@@ -447,6 +447,11 @@ void write_objects(const Transition& change, operators::StateWriter& writer) {
     operating::SetObjects(change, set, writer).write();
   for (const LiveSet& set : all_sets(change.before)) operating::delete_removed(change, set, writer);
   for (const Line& step : change.steps) operating::update_service(change, step, writer);
+  for (const Line& step : change.steps) {
+    doc::Tree* node =
+        step.action == Action::CordonNode ? writer.find({"Node", step.object}) : nullptr;
+    if (node != nullptr) map_at(*node, "spec").set("unschedulable", doc::Tree::boolean(true));
+  }
 }
 
 }  // namespace ballast::tidb

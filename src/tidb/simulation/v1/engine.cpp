@@ -7,6 +7,7 @@
 #include "core/find.hpp"
 #include "core/strings.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
+#include "tidb/simulation/replacement.hpp"
 #include "tidb/simulation/v1/class_lookup.hpp"
 #include "tidb/simulation/v1/volume_replacer.hpp"
 #include "tidb/simulation/v2/groups.hpp"
@@ -359,6 +360,7 @@ void Suspender::suspend(const ComponentRow& row) {
 }
 
 Outcome plan_steps(const Input& input) {
+  if (input.options.by_hand) return plan_replacement(input);
   return input.options.profile == Profile::V2 ? plan_groups(input) : Engine(input).run();
 }
 

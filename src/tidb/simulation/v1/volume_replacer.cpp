@@ -15,12 +15,11 @@
 #include "tidb/model/volumes.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/pd/forecast.hpp"
+#include "tidb/simulation/replacement.hpp"
 #include "tidb/simulation/review.hpp"
 
 namespace ballast::tidb {
 namespace {
-
-constexpr const char* kVolumeReplaced = "VOLUME_REPLACED";
 
 std::string templates_text(const SetSpec& spec) {
   const std::string text =
@@ -199,13 +198,9 @@ bool VolumeReplacer::replace_set(const SetSpec& spec, LiveSet& live) {
   for (const std::int64_t ordinal : outdated) {
     const bool returns =
         !has_spare_store || ordinal != outdated.back() || ordinal != live.pods.back().ordinal;
-    if (!delete_pod(live, ordinal, returns)) return false;
-    if (!returns) break;
-
-    const std::size_t deletion = journal_.steps.size() - 1;
-    if (!recreate_pod(live, ordinal)) return false;
-    // Between the two steps, the new pod is Pending on its node.
-    journal_.steps[deletion].nodes = {journal_.steps.back().node};
+    if (!require_healthy(live, *live.pod(ordinal)) ||
+        !(returns ? renew_volumes(live, ordinal) : delete_pod(live, ordinal, false)))
+      return false;
   }
   if (replaced == nullptr) return true;
 
@@ -213,6 +208,15 @@ bool VolumeReplacer::replace_set(const SetSpec& spec, LiveSet& live) {
   if (std::ranges::all_of(live.pods, &LivePod::updated))
     live.current_revision = live.update_revision;
   return remove_spares(spec);
+}
+
+bool VolumeReplacer::renew_volumes(LiveSet& live, std::int64_t ordinal) {
+  if (!delete_pod(live, ordinal, true)) return false;
+  const std::size_t deletion = journal_.steps.size() - 1;
+  if (!recreate_pod(live, ordinal)) return false;
+  // Between the two steps, the new pod is Pending on its node.
+  journal_.steps[deletion].nodes = {journal_.steps.back().node};
+  return true;
 }
 
 /// The new StatefulSet has the desired pod template too, whatever the other components do.
@@ -276,7 +280,7 @@ bool VolumeReplacer::delete_pod(LiveSet& live, std::int64_t ordinal, bool return
   assert(live.pod(ordinal) != nullptr && initial(live.name) != nullptr);
   const LivePod& pod = *live.pod(ordinal);
   Line step = scale_step(live, ordinal, -1);
-  if (!require_healthy(live, pod) || !rules_.before_replace(live, pod, step)) return false;
+  if (!rules_.before_replace(live, pod, step)) return false;
 
   const SetSpec& old = initial(live.name)->spec;
   for (const std::string& name : pod.claim_templates.value_or(old.claim_templates))
@@ -332,7 +336,7 @@ bool VolumeReplacer::remove_spares(const SetSpec& spec) {
   const bool is_done = Scaler(simulation_, rules_).scale_in(spec.name);
   for (Line& step : std::span(journal_.steps).subspan(first)) {
     if (step.action != Action::ScaleIn) continue;
-    step.reason_code = "SPARE_REPLICA";
+    step.reason_code = kSpareReplica;
     step.reason = "all volumes are replaced, so the spare pod is removed";
   }
   return is_done;
@@ -342,12 +346,15 @@ bool VolumeReplacer::remove_spares(const SetSpec& spec) {
 bool StoreRules::before_replace(const LiveSet& live, const LivePod& pod, Line& step) {
   Store* store = active_store(pod.name);
   if (store == nullptr) return true;
-  const std::int64_t others = live_.up_stores() - (store->state == StoreState::Up ? 1 : 0);
-  if (others < input_.max_replicas && !needs_unseen_peers(input_, component_)) {
+  const std::int64_t others = std::ranges::count_if(live_.stores, [&](const Store& other) {
+    return &other != store && owns(other) && other.state == StoreState::Up;
+  });
+  const std::int64_t needed = row_.holds_regions() ? input_.max_replicas : 1;
+  if (others < needed && !needs_unseen_peers(input_, component_)) {
     return journal_.block(
         at(live.name, pod.name),
         {"B-NO-SPARE",
-         fmt::format("{} other stores must be Up to take its Regions", input_.max_replicas),
+         fmt::format("{} must be Up to take its Regions", counted(needed, "other store")),
          fmt::format("only {} {}", others, of_count(others, "is", "are"))});
   }
 
@@ -359,14 +366,16 @@ bool StoreRules::before_replace(const LiveSet& live, const LivePod& pod, Line& s
 }
 
 bool PdRules::before_replace(const LiveSet& live, const LivePod& pod, Line& step) {
-  if (live_.member_of(pod.name) == nullptr) return true;
+  const Member* own = live_.member_of(pod.name);
+  if (own == nullptr) return true;
   const Target target = at(live.name, pod.name);
   const Member* other =
       find_where(live_.members, [&](const Member& one) { return one.name != pod.name; });
   if (other == nullptr && !needs_unseen_peers(input_, component_))
     return journal_.block(
         target, {"B-NO-SPARE", "another PD member must take over", "this is the only one"});
-  if (!check_removal(target, live_.healthy_members() - 1, members() - 1)) return false;
+  if (!check_removal(target, live_.healthy_members() - (own->healthy ? 1 : 0), members() - 1))
+    return false;
 
   // The operator takes the first member of PD's list, where new members have a random position.
   if (live_.leader == pod.name && other != nullptr) live_.leader = step.leader = other->name;
@@ -436,6 +445,7 @@ void check_same_nodes(const Input& input, Outcome& outcome) {
 }  // namespace
 
 void review_replacements(const Input& input, Outcome& outcome) {
+  if (input.options.by_hand) return;
   check_same_nodes(input, outcome);
   for (const LiveSet& live : all_sets(input.live)) {
     const SetSpec* spec = input.desired.find(live.component, live.name);

@@ -17,6 +17,8 @@
 
 namespace ballast::tidb {
 
+inline constexpr const char* kVolumeReplaced = "VOLUME_REPLACED";
+
 class VolumeReplacer : public Reconciler {
  public:
   using Reconciler::Reconciler;
@@ -25,6 +27,12 @@ class VolumeReplacer : public Reconciler {
   bool begin();
   /// Replaces the volumes and removes the spare pods.
   bool replace();
+
+ protected:
+  /// Takes the pod out of the database, deletes it with its PVCs, and lets it return.
+  bool renew_volumes(LiveSet& live, std::int64_t ordinal);
+  bool remove_spares(const SetSpec& spec);
+  [[nodiscard]] bool has_joined(const LivePod& pod) const;
 
  private:
   [[nodiscard]] bool can_start(const SetSpec& spec, const LiveSet& live) const;
@@ -38,8 +46,6 @@ class VolumeReplacer : public Reconciler {
   bool require_healthy(LiveSet& live, const LivePod& leaving);
   bool delete_pod(LiveSet& live, std::int64_t ordinal, bool returns);
   bool recreate_pod(LiveSet& live, std::int64_t ordinal);
-  bool remove_spares(const SetSpec& spec);
-  [[nodiscard]] bool has_joined(const LivePod& pod) const;
 };
 
 /// Adds what the steps of a replacement leave open. It runs after the forecast of the stores.

@@ -494,6 +494,32 @@ bool GroupUpdater::remove(std::size_t index) {
   return true;
 }
 
+bool GroupUpdater::replace(const std::string& pod) {
+  const auto old =
+      std::ranges::find(group_.instances, pod, [](const Instance& one) { return one.pod.name; });
+  assert(old != group_.instances.end());
+  const auto index = static_cast<std::size_t>(old - group_.instances.begin());
+  old->marked = true;
+  const auto refill = [&] {
+    if (counts_of(group_).actual() >= group_.target()) return true;
+    ++journal_.pass;
+    if (!add() || group_.stuck) return false;
+    journal_.steps.back().reason = "the group no longer counts the deleted instance of " + pod;
+    return true;
+  };
+
+  // A store stays until it is empty, but a member is deleted before the new one can start.
+  if (row_.is_store() && !refill()) return false;
+  ++journal_.pass;
+  if (!remove(index)) return false;
+  Line& step = journal_.steps.back();
+  if (const Store* store = input_.live.store_of(component_, pod)) step.store = store->id;
+  step.substeps = {row_.is_store()
+                       ? "the operator drains the store, and then deletes the pod and its PVCs"
+                       : "the operator deletes the member, the pod and its PVCs"};
+  return refill();
+}
+
 bool GroupUpdater::update(bool broken) {
   Instance& instance = group_.instances[placer().weakest_of(false, false)];
   if (const auto violation = update_failure(group_, instance))

@@ -150,6 +150,8 @@ class GroupUpdater : public ComponentView {
   /// Stops or starts all pods if the cluster is suspended or resumed. The other changes to a
   /// suspended group are deferred.
   void follow_suspension();
+  /// Someone deletes the instance of this pod, and the group creates another one.
+  bool replace(const std::string& pod);
 
  private:
   // The passes.

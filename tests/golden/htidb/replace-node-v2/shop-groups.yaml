@@ -1,0 +1,1 @@
+../inputs/shop-groups.yaml
