@@ -237,15 +237,56 @@ class Tidb(Changes):
 
     def test_the_volumes_of_pd_are_replaced(self):
         """The release notes of v1.6.1: VolumeReplace"""
-        plan = self.fix(self.write(self.cluster()), {"pd.storageClassName": "fast", "tikv.storageClassName": "fast"}, "enablePVCReplace=true")
-        self.assertNotIn("route", list(plan))
+        self.fix(self.write(self.cluster()), {"pd.storageClassName": "fast", "tikv.storageClassName": "fast"}, "enablePVCReplace=true")
 
-    def test_an_older_operator_needs_a_clone_for_pd(self):
-        """replace-nodes-for-local-disk.md"""
+    def expect_new_members(self, inputs, values):
+        """Follows the route by its command and by its files. Returns the assignments of its stages."""
+        saved, directory = self.new_directory() / "plan.json", self.new_directory()
+        plan, words = self.edit(inputs, values)
+        followed = harness.plan(*shlex.split(plan["route"]["command"]), "--save-plan", saved)
+        self.assertNotIn(followed["verdict"], REJECTED, followed["assessment"])
+        members = [step for step in followed["steps"] if "by_hand" in step["tidb"] and step["action"].startswith("scale-")]
+        self.assertEqual([step["action"] for step in members], ["scale-in", "scale-out"] * 3)
+        self.assertEqual(sorted(step["subject"]["name"] for step in members[::2]), [f"shop-pd-{number}" for number in range(3)])
+        harness.run("hplan", "check", saved, inputs)
+
+        self.ask(inputs, "plan", *words, "--stages", directory)
+        files = sorted(directory.glob("*.yaml"))
+        self.assertEqual(sum("--permanent" in file.read_text() for file in files), 1)
+        for file in files:
+            self.assertNotIn(self.ask(inputs, "plan", "-f", file, "--permanent")["verdict"], REJECTED)
+            inputs = self.state(inputs, "-f", file, "--permanent")
+        self.assertTrue(harness.plan("hplan", "check", saved, inputs)["made"])
+        self.assertEqual(self.ask(inputs, "plan", "--permanent")["steps"], [])
+        return [stage["set"] for stage in plan["route"]["stages"]]
+
+    def test_pd_gets_new_members_on_other_disks(self):
+        """maintain-a-kubernetes-node.md"""
         cluster = self.cluster()
         cluster.operator["spec"]["template"]["spec"]["containers"][0]["image"] = "pingcap/tidb-operator:v1.6.1"
-        stages = self.route(self.write(cluster), {"pd.storageClassName": "fast", "tikv.storageClassName": "fast"})
-        self.assertEqual(stages[1:], [["tidb.replicas=0"], ["tikv.replicas=0"], ["pd.replicas=0"]])
+        inputs = self.write(cluster)
+        self.assertEqual(self.expect_new_members(inputs, {"pd.storageClassName": "fast"}), [["pd.storageClassName=fast"]])
+        self.assertIn(["tikv.replicas=0"], self.expect_new_members(inputs, {"pd.storageClassName": "fast", "tikv.storageClassName": "fast"}))
+
+    def local_cluster(self):
+        cluster = self.cluster(spares=0, provisioner="local.example.com", has_local_disks=True)
+        for pool, count in (("pd", 3), ("tikv", 6), ("tidb", 2)):
+            cluster.grow(pool, count, cpus=32)
+        for node in cluster.objects:
+            if node["kind"] == "Node" and str(node["status"]["allocatable"]["cpu"]) == "32":
+                node["metadata"]["labels"]["generation"] = "new"
+        return self.write(cluster)
+
+    def test_pd_gets_new_members_on_other_machines(self):
+        """maintain-a-kubernetes-node.md"""
+        inputs = self.local_cluster()
+        self.assertEqual(len(self.expect_new_members(inputs, {"pd.nodeSelector.generation": "new"})), 1)
+        self.assertIn(["tikv.replicas=0"], self.expect_new_members(inputs, {"pd.nodeSelector.generation": "new", "tikv.nodeSelector.generation": "new"}))
+
+    def test_a_move_of_the_whole_tidb_cluster_needs_a_clone(self):
+        """replace-nodes-for-local-disk.md"""
+        stages = self.route(self.local_cluster(), {"nodeSelector.generation": "new"})
+        self.assertEqual(stages[1:4], [["tidb.replicas=0"], ["tikv.replicas=0"], ["pd.replicas=0"]])
 
     def test_an_upgrade_crosses_the_tidb_clusters_in_order(self):
         """upgrade-a-tidb-cluster.md: PD, TiKV and then TiDB"""

@@ -98,7 +98,10 @@ std::vector<PlannedStage> add_fixes_and_route(const Query& query, const Planner&
 /// The stages of a route as a choice for --stages. `plan` is that of the user's edit.
 StageChoice choice_of_route(const std::vector<PlannedStage>& stages, const plan::Plan& plan) {
   StageChoice choice{.files = manifest_files(stages), .route = plan.route};
-  for (const PlannedStage& stage : stages) choice.new_nodes.append(stage.prerequisite.new_nodes);
+  for (const PlannedStage& stage : stages) {
+    choice.premise.new_nodes.append(stage.prerequisite.new_nodes);
+    if (stage.prerequisite.effect.has_value()) choice.premise.effect = stage.prerequisite.effect;
+  }
   return choice;
 }
 

@@ -9,6 +9,7 @@
 #include "operators/engine/fixes.hpp"
 #include "operators/engine/route_parts.hpp"
 #include "plan/changes.hpp"
+#include "report/verdict/facts.hpp"
 #include "report/verdict/verdict.hpp"
 #include <algorithm>
 #include <cassert>
@@ -170,7 +171,7 @@ class RouteSearch {
     for (const Division& division : divisions_of(start_.request, rejected_)) {
       if (!is_worth_trying(division)) continue;
       reached_.clear();
-      if (auto route = search(division, {0, start_})) return route;
+      if (auto route = search(division, {0, start_.with_fix(division.replacement)})) return route;
     }
     return std::nullopt;
   }
@@ -198,9 +199,11 @@ class RouteSearch {
   std::optional<FoundRoute> search(const Division& division, const Node& node) {
     if (node.done == division.all()) return finished(division, node);
 
-    // Before the first stage, all parts together are the user's edit, unless it ends differently.
+    // Before the first stage, all parts together are the user's edit, unless it ends differently or
+    // has a replacement.
+    const bool replaces = division.replacement.effect.has_value();
     std::vector<PartSet> stages = next_stages(division, node.done, is_rejected_);
-    if (node.done == 0 && division.ends.empty()) std::erase(stages, division.all());
+    if (node.done == 0 && division.ends.empty() && !replaces) std::erase(stages, division.all());
 
     std::optional<PartSet> blocked;
     for (const PartSet next : stages) {
@@ -216,7 +219,8 @@ class RouteSearch {
     }
 
     // One stage with a fix is no route. The plan lists it among its fixes.
-    if (!blocked || *blocked == division.all() || !may_use_fixes(division)) return std::nullopt;
+    if (!blocked || (*blocked == division.all() && !replaces) || !may_use_fixes(division))
+      return std::nullopt;
     // With more nodes, the edit itself would fit. Only a proposed stage can need them.
     const auto admits = [&](const Proposal& proposal) {
       return is_harmless(proposal) && (proposal.new_nodes.count == 0 || division.has_proposals);
@@ -240,6 +244,10 @@ class RouteSearch {
     }
     if (child.done != division.all()) reached_.insert(child.done);
     std::string text = stage_text(division, next, stage.proposal, response.edit);
+    if (std::ranges::any_of(response.plan->steps, report::is_by_hand)) {
+      text += ", and " + division.replacement.text;
+      stage.proposal.effect = division.replacement.effect;
+    }
     child.legs.push_back(
         leg_of(division.stage(node.done, next), std::move(text), std::move(stage)));
     return search(division, child);
@@ -387,6 +395,10 @@ std::vector<PlannedStage> add_route(const Query& query, const Planner& planner, 
   const auto options_of = [](const RouteLeg& leg) { return stage_options(leg.edit); };
   const std::string options = joined(found->legs, " --then ", options_of);
   route.command = trimmed(fmt::format("{} {}", query.request.command, trimmed(options)));
+  const auto replaces = [](const RouteLeg& leg) {
+    return leg.stage->prerequisite.effect.has_value();
+  };
+  if (std::ranges::any_of(found->legs, replaces)) route.command += " --permanent";
   bool lacks_nodes = false;
   for (const RouteLeg& leg : found->legs) {
     // No input shows the nodes that this stage and the later ones rely on.

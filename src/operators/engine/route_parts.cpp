@@ -110,8 +110,15 @@ class Divider {
     }
   }
 
-  [[nodiscard]] Division with(const std::vector<Proposal>& proposals) const {
+  [[nodiscard]] Division with(std::vector<Proposal> proposals) const {
     Division division = division_;
+    const auto is_replacement = [](const Proposal& one) { return one.effect.has_value(); };
+    if (const Proposal* replacement = find_where(proposals, is_replacement)) {
+      division.replacement = *replacement;
+      division.has_proposals = true;
+    }
+    std::erase_if(proposals, is_replacement);
+
     const auto concerned = mapped(proposals, [&](const Proposal& proposal) {
       return take_parts(division.parts,
                         [&](const EditPart& part) { return is_concerned(part, proposal); });

@@ -38,6 +38,8 @@ struct Division {
   std::vector<std::string> ends{};  ///< clauses about how it ends differently from the request
   std::string_view avoids{};        ///< see Proposal
   bool has_proposals = false;
+  /// With its effect, a stage has the user replace the servers that cannot follow the edit.
+  Proposal replacement{};
 
   [[nodiscard]] PartSet all() const { return (PartSet{1} << parts.size()) - 1; }
   /// The stage that applies `next` after `done`.

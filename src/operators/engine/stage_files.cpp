@@ -8,6 +8,8 @@
 #include "operators/engine/disclosure.hpp"
 #include "operators/input/state_record.hpp"
 #include "report/text/words.hpp"
+#include "report/verdict/facts.hpp"
+#include <algorithm>
 #include <fmt/format.h>
 
 namespace ballast::engine {
@@ -19,6 +21,11 @@ std::string manual_steps(const PlannedStage& stage) {
   if (stage.prerequisite.new_nodes.count > 0)
     text += fmt::format("# Before you apply this file, {}.\n",
                         report::one_line(stage.prerequisite.text));
+  if (std::ranges::any_of(stage.plan.steps, report::is_by_hand))
+    text +=
+        "# The operator cannot finish this stage alone. Before you apply this file, plan it with\n"
+        "# --permanent --format shell. Afterwards, run that script, which replaces the PD "
+        "members.\n";
   for (const EditedObject& object : stage.edit.objects) {
     if (object.manifest.is_null())
       text += fmt::format("# kubectl apply deletes nothing. Delete {} yourself.\n",
@@ -102,9 +109,9 @@ operators::StateFiles manifest_files(const std::vector<PlannedStage>& stages) {
 void choose_stage_files(const Query& query, const std::vector<StageChoice>& choices,
                         const Planner& planner, Response& response) {
   std::string obstacle;
-  for (const auto& [files, route, new_nodes] : choices) {
+  for (const auto& [files, route, premise] : choices) {
     if (files.empty()) continue;
-    obstacle = obstacle_to(files, query.with_fix({.new_nodes = new_nodes}), planner);
+    obstacle = obstacle_to(files, query.with_fix(premise), planner);
     if (!obstacle.empty()) continue;
     response.stages = files;
     if (!route) return;
@@ -116,7 +123,7 @@ void choose_stage_files(const Query& query, const std::vector<StageChoice>& choi
     response.file_warnings.push_back(fmt::format(
         "the written stages follow the route of the first fix, and not the plan of your edit. To "
         "save their plan for hplan check{}, {}",
-        new_nodes.count > 0 ? " once the nodes exist" : "", how));
+        premise.new_nodes.count > 0 ? " once the nodes exist" : "", how));
     return;
   }
 

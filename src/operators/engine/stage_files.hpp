@@ -22,7 +22,7 @@ operators::StateFiles with_companions(operators::StateFiles files, const EditFac
 struct StageChoice {
   operators::StateFiles files;
   std::optional<plan::Route> route{};  ///< that the files follow instead of the user's edit
-  NewNodes new_nodes{};                ///< that the files rely on
+  Proposal premise{};                  ///< the new nodes and the replacement that the files rely on
 };
 
 /// Sets Response::stages to the first choice whose files are accepted when they are planned one

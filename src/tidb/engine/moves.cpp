@@ -3,8 +3,9 @@
 //
 // 1. The operator modifies the volumes in place, which copies nothing.
 // 2. It replaces them, and the database keeps its one TidbCluster.
-// 3. A new set takes over, as the operator's manual describes. The operator removes no PD member
-//    that its own TidbCluster still needs, so PD takes the other components along.
+// 3. A new set takes over, as the operator's manual describes. PD stays in its set instead, and the
+//    user replaces its members. If an edit of the whole TidbCluster moves PD and the stores, no
+//    stage can move one of them alone, so a clone takes over.
 //
 // All three are only proposed. The simulation knows which releases of the operator support the
 // first two, so the engine keeps those that work.
@@ -19,6 +20,7 @@
 #include "tidb/checks/remedies.hpp"
 #include "tidb/engine/questions.hpp"
 #include "tidb/model/live.hpp"
+#include "tidb/simulation/replacement.hpp"
 #include "tidb/simulation/scheduling.hpp"
 #include "tidb/simulation/volume_modifier.hpp"
 #include <algorithm>
@@ -49,6 +51,19 @@ bool asks_for_other_nodes(const Live& live, const LiveSet& running, const SetSpe
          std::ranges::any_of(running.pods, loses_node);
 }
 
+bool has_local_volumes(const Live& live, const LiveSet& set) {
+  const auto is_local = [&](const LivePod& pod, const std::string& name) {
+    const Claim* claim = find_by(live.claims, claim_name(name, pod.name), &Claim::name);
+    const Volume* volume =
+        claim == nullptr ? nullptr : find_by(live.volumes, claim->volume, &Volume::name);
+    return volume != nullptr && !volume->node.empty();
+  };
+  return std::ranges::any_of(set.pods, [&](const LivePod& pod) {
+    return std::ranges::any_of(set.spec.claim_templates,
+                               [&](const std::string& name) { return is_local(pod, name); });
+  });
+}
+
 std::optional<SetMove> move_of(const SetSpec& set, const Input& input, const Planned& planned) {
   const LiveSet* live = input.live.find(set.component, set.name);
   if (live == nullptr || live->replicas == 0 || set.replicas == 0) return std::nullopt;
@@ -73,7 +88,9 @@ std::optional<SetMove> move_of(const SetSpec& set, const Input& input, const Pla
       current->claim_templates != set.claim_templates;
   if (is_ignored || has_other_volumes || (lacks_nodes && cannot_follow)) return SetMove{&set, true};
 
-  const bool is_tied = lacks_nodes && stops_here && !set.claim_templates.empty();
+  const bool is_tied =
+      lacks_nodes && !set.claim_templates.empty() &&
+      (stops_here || (line->component == Component::Pd && has_local_volumes(input.live, *live)));
   if (!is_tied || !asks_for_other_nodes(input.live, *live, set)) return std::nullopt;
   return SetMove{&set, current != nullptr && current->storage_bytes != set.storage_bytes};
 }
@@ -286,6 +303,36 @@ engine::Proposal clone(const Loaded& loaded, const SetSpec& pd) {
           object_name_of(*owner), name)};
 }
 
+/// Whether the set has the same block of its TidbCluster before and after the edit.
+bool only_inherits_changes(const Loaded& loaded, const SetSpec& set) {
+  const auto block_in = [&](const Documents& side) {
+    const doc::Tree* owner = object_of_set(side, loaded.desired, set);
+    return owner == nullptr ? doc::Tree() : value_at(*owner, {"spec", name_of(set.component)});
+  };
+  return engine::field_changes("", block_in(loaded.current_documents),
+                               block_in(loaded.desired_documents))
+      .empty();
+}
+
+std::vector<engine::Proposal> routes_for(const Loaded& loaded, std::vector<SetMove> moves,
+                                         const engine::EditedObject& first_object) {
+  const ClusterSpec& cluster = loaded.desired;
+  const auto is_pd = [](const SetMove& move) { return move.set->component == Component::Pd; };
+  const SetMove* pd = find_where(moves, is_pd);
+  std::vector<engine::Proposal> routes;
+  if (pd != nullptr && (cluster.form == Form::Groups || adds_tidb_cluster(cluster))) {
+    if (adds_tidb_cluster(cluster) && moves.size() > 1 && only_inherits_changes(loaded, *pd->set))
+      return {clone(loaded, *pd->set)};
+    routes.push_back({.text = "replace the PD members one at a time",
+                      .effect = FixEffect(allow_member_replacement),
+                      .paths = {set_key(cluster, Component::Pd, pd->set->name, "")},
+                      .before = {{}}});
+    std::erase_if(moves, is_pd);
+  }
+  if (!moves.empty()) routes.push_back(new_sets(loaded, moves, first_object));
+  return routes;
+}
+
 }  // namespace
 
 std::vector<engine::Proposal> moves_for(const Loaded& loaded, const Input& input,
@@ -308,14 +355,12 @@ std::vector<engine::Proposal> moves_for(const Loaded& loaded, const Input& input
                             : replacement(loaded, input, moves));
   }
 
-  const SetMove* pd =
-      find_by(moves, Component::Pd, [](const SetMove& move) { return move.set->component; });
-  const bool needs_clone = pd != nullptr && adds_tidb_cluster(loaded.desired);
-  engine::Proposal route =
-      needs_clone ? clone(loaded, *pd->set) : new_sets(loaded, moves, objects.front());
-  // A new set is the manual's way for stores, so only a fix that copies nothing makes it needless.
-  route.yields_to = changes_volumes && !needs_clone ? Loss::None : Loss::Effort;
-  if (!route.set.empty()) proposals.push_back(std::move(route));
+  for (engine::Proposal& route : routes_for(loaded, moves, objects.front())) {
+    // These are the ways of the manuals, so only a fix that copies nothing makes them needless.
+    route.yields_to = changes_volumes ? Loss::None : Loss::Effort;
+    const bool is_new = route.effect.has_value() ? !input.options.by_hand : !route.set.empty();
+    if (is_new) proposals.push_back(std::move(route));
+  }
   return proposals;
 }
 

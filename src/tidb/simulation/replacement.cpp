@@ -445,8 +445,8 @@ Outcome plan_replacement(const Input& input) {
   Outcome outcome = simulation.finish();
   if (const Line* block = outcome.first_block()) {
     const std::string advice(advice_for(*block));
-    block_at(outcome, 0, *block, {advice, {}, {}});
-    if (advice.empty()) outcome.fix.reset();
+    block_at(outcome, 0, *block,
+             advice.empty() ? std::nullopt : std::optional(plan::Remedy{advice, {}, {}}));
   }
   return outcome;
 }
