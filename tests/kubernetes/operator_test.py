@@ -24,6 +24,7 @@ import types
 from appliers import has_helm
 from rollouts import endpoints, flux, kubelet, sandbox
 from rollouts.deployers import DEPLOYERS, deployer_for
+from rollouts.replacement import ReplacementTrial
 from rollouts.site import Site
 from rollouts.trial import Result, Trial
 from server import HERE, SHARED, Server, documents, wait_for
@@ -51,10 +52,16 @@ def start_operator(server, binary, log, flags=()):
         subprocess.Popen(command, env={"KUBECONFIG": server.environment["KUBECONFIG"], "NAMESPACE": "default", "GOGC": "400"}, stdout=file, stderr=file)
 
 
+def results_of(trial, options):
+    if options.replace:
+        return trial.run_replacements()
+    return trial.run_route() if options.route else trial.run(options.edits, options.moments)
+
+
 def run_trial(trial, options):
     results = []
     try:
-        for result in trial.run_route() if options.route else trial.run(options.edits, options.moments):
+        for result in results_of(trial, options):
             results.append(result)
             if result.differences or options.verbose:
                 head = f"{'DIFFERS' if result.differences else 'matches'}: {trial.site.namespace} {result.name}: {result.description}"
@@ -86,7 +93,7 @@ def run_trials(options, directory):
     endpoints.wrap_kubectl(server, directory)
     kubelet.start(server, sites)
     start_operator(server, options.operator.resolve(), directory / "operator.log")
-    trials = [Trial(site, seed, options.tool, directory) for seed, site in zip(seeds, sites.values(), strict=True)]
+    trials = [(ReplacementTrial if options.replace else Trial)(site, seed, options.tool, directory) for seed, site in zip(seeds, sites.values(), strict=True)]
     with concurrent.futures.ThreadPoolExecutor(len(trials)) as pool:
         return report([result for results in pool.map(lambda trial: run_trial(trial, options), trials) for result in results])
 
@@ -117,12 +124,15 @@ def parse_options():
     parser.add_argument("--edits", type=int, default=3, help="the number of edits for each seed")
     parser.add_argument("--moments", type=int, default=1, help="also plan at this many random moments of each rollout")
     parser.add_argument("--route", action="store_true", help="instead of the edits, follow a move to smaller volumes, evictions and an upgrade")
+    parser.add_argument("--replace", action="store_true", help="instead of the edits, run a permanent drain and a move of PD; needs --seeds 1")
     parser.add_argument("--keep", action="store_true", help="keep the logs, the plans and their inputs")
     parser.add_argument("--verbose", action="store_true", help="also print what matches")
     parser.add_argument("--inside", type=pathlib.Path, help=argparse.SUPPRESS)
     options = parser.parse_args()
     if (options.tool == "flux-controller") != bool(options.flux):
         parser.error("--tool flux-controller and --flux need each other")
+    if options.replace and options.seeds != 1:
+        parser.error("--replace cordons a node that all seeds share, so it needs --seeds 1")
     return options
 
 

@@ -25,6 +25,7 @@ class Database:
         self.evicting = set()
         self.leader = None
         self.reconciles = 0
+        self.lost_servers = []
 
     def host(self, pod):
         return f"{pod}.{pod.rsplit('-', 1)[0]}-peer.{self.namespace}.svc"
@@ -46,6 +47,10 @@ class Database:
 
     def stop(self, pod):
         self.running.discard(pod)
+
+    def lose_volume(self, pod):
+        if pod in self.members or self.store_of(pod):
+            self.lost_servers.append(f"the volume of {pod} was deleted while PD still counted on it")
 
     def forget(self, cluster):
         """Removes the stores of a deleted TidbCluster, as an administrator would."""

@@ -15,6 +15,22 @@ from databases import write_program
 from .database import PORTS, split_pod_name
 
 PD_CTL = {"store": "stores", "member": "members", "health": "health", "config show": "config", "config placement-rules show": "config/rules"}
+# The further commands of a printed script, with the requests that pd-ctl makes for them.
+SCRIPT_COMMANDS = {
+    r"store (\d+)": ("GET", "store/{}"), r"store delete (\d+)": ("DELETE", "store/{}"), r"member delete id (\d+)": ("DELETE", "members/id/{}"),
+    r"member leader transfer (\S+)": ("POST", "leader/transfer/{}"), r"scheduler remove (\S+)": ("DELETE", "schedulers/{}"),
+    r"scheduler add evict-leader-scheduler (\d+)": ("POST", "schedulers"),
+}
+
+
+def ask_as_pd_ctl(database, command):
+    if command in PD_CTL:
+        return database.ask_pd("GET", f"v1/{PD_CTL[command]}")
+    for pattern, (method, path) in SCRIPT_COMMANDS.items():
+        if match := re.fullmatch(pattern, command):
+            body = {"store_id": int(match[1])} if path == "schedulers" else None
+            return database.ask_pd(method, f"v1/{path.format(match[1])}", body)
+    return 404, "the stand-in for PD lacks this command"
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -37,11 +53,14 @@ class Handler(http.server.BaseHTTPRequestHandler):
             words = body.decode().split()
             namespace = next(word for word in words if word.startswith("--namespace=")).partition("=")[2]
             _exec, pod, _program, *query = (word for word in words if not word.startswith("-"))
-            if " ".join(query) not in PD_CTL:
-                return 404, "the stand-in for PD lacks this query"
             site = self.server.sites[namespace]
             with site.changed:
-                return site.database_of(split_pod_name(pod)[0]).ask_pd("GET", f"v1/{PD_CTL[' '.join(query)]}")
+                return ask_as_pd_ctl(site.database_of(split_pod_name(pod)[0]), " ".join(query))
+        if self.path == "/pd-ctl":
+            cluster, namespace, command = re.fullmatch(r"-u http://(.+)-pd\.(.+):2379 (.+)", body.decode()).groups()
+            site = self.server.sites[namespace]
+            with site.changed:
+                return ask_as_pd_ctl(site.database_of(cluster), command)
         # The host is CLUSTER-pd.NAMESPACE or POD.SERVICE.NAMESPACE, with or without ".svc".
         labels = self.headers["Host"].partition(":")[0].removesuffix(".svc").split(".")
         cluster = labels[0].removesuffix("-pd") if len(labels) == 2 else split_pod_name(labels[0])[0]
@@ -81,4 +100,5 @@ def wrap_kubectl(server, directory):
     """There is no kubelet to serve exec, so a wrapper sends those commands here and leaves all others to kubectl."""
     write_program(directory / "bin/kubectl", f"""[ "$1" = exec ] || exec {shlex.quote(str(server.kubectl_path))} "$@"
 exec curl --silent --fail --noproxy '*' --data-raw "$*" http://127.0.0.1:2379/exec""")
+    write_program(directory / "bin/pd-ctl", """exec curl --silent --fail --noproxy '*' --data-raw "$*" http://127.0.0.1:2379/pd-ctl""")
     server.environment["PATH"] = f"{directory / 'bin'}:{server.environment['PATH']}"

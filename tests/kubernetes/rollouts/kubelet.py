@@ -18,10 +18,10 @@ def add_storage_class(server):
     server.create(storage_class)
 
 
-def add_nodes(server):
+def add_nodes(server, pool="db"):
     room = {"cpu": "10000", "memory": "100Ti", "pods": "2000"}
-    for node in ("worker-1", "worker-2", "worker-3"):
-        server.create(resource("Node", node, labels={"kubernetes.io/hostname": node, "pool": "db", "disk": "ssd"},
+    for node in (f"{'worker' if pool == 'db' else pool}-{number}" for number in (1, 2, 3)):
+        server.create(resource("Node", node, labels={"kubernetes.io/hostname": node, "pool": pool, "disk": "ssd"},
                                status={"allocatable": room, "capacity": room, "conditions": [{"type": "Ready", "status": "True"}]}))
 
 

@@ -68,6 +68,9 @@ class Site:
                 return None
             if kind == "TidbCluster":
                 self.joined[name] = item["spec"].get("cluster", {}).get("name", name)
+            if kind == "PersistentVolumeClaim" and "deletionTimestamp" in item["metadata"] and before and "deletionTimestamp" not in before["metadata"]:
+                pod = item["metadata"].get("annotations", {}).get("tidb.pingcap.com/pod-name", name)
+                self.database_of(item["metadata"]["labels"]["app.kubernetes.io/instance"]).lose_volume(pod)
             if kind == "Pod":
                 self.observe_pod(before, item, change == "DELETED")
             self.restart_idle_count()
