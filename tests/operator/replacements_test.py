@@ -91,6 +91,16 @@ class Replacements(Clusters):
         self.kill(cluster, node)
         self.assertEqual(self.drain(cluster, node)["blocked"][0]["code"], "B-PD-NO-QUORUM")
 
+    def test_no_member_is_replaced_while_the_operator_restarts_pods(self):
+        cluster, node = self.cluster()
+        cluster.resource["spec"]["version"] = "v8.5.6"
+        self.assertIn("U-OPERATOR-BUSY", [block["code"] for block in self.drain(cluster, node)["blocked"]])
+
+    def test_other_changes_need_a_stage_of_their_own(self):
+        inputs, words = self.write(self.cluster()[0]), ["plan", "--permanent", "--set=pd.requests.storage=5Gi"]
+        self.assertIn("B-NOT-ALONE", [block["code"] for block in self.ask(inputs, *words, "--set=tidb.replicas=4")["blocked"]])
+        self.assertNotIn(self.ask(inputs, *words, "--then", "--set=tidb.replicas=4")["verdict"], REJECTED)
+
     def test_the_last_replicas_are_not_deleted(self):
         cluster, node = self.cluster()
         self.kill(cluster, node)

@@ -125,6 +125,8 @@ class Follower:
 
     def follow_route(self, route):
         stages = [sets("stage", stage.get("set", []), stage.get("peer_set", [])) for stage in route["stages"]]
+        if route["command"].endswith(" --permanent"):
+            stages = [Question(stage.name, [*stage.words, "--permanent"]) for stage in stages]
         self.check_end(self.end_of(stages, self.with_nodes(route["text"])), max(LEVELS[stage["verdict"]] for stage in route["stages"]))
         return "routes"
 

@@ -75,13 +75,13 @@ def fault_of_route(case, question, route, directory):
         return fault_with_nodes(case, question, route)
 
     pasted = case.run(*shlex.split(route["command"]), "--json")
-    verdicts = [stage["verdict"] for stage in pasted.document.get("stages", [])]
+    verdicts = [stage["verdict"] for stage in pasted.document.get("stages", [pasted.document])]
     if verdicts != [stage["verdict"] for stage in route["stages"]] or pasted.level == STOP:
         return f"its command gives {pasted}, with the stages {verdicts}"
 
     state, files = None, sorted(directory.glob("*.yaml"))
     for file in files:
-        stage = Question(file.name, ["plan", f"--desired={file}"])
+        stage = Question(file.name, ["plan", f"--desired={file}", *{"--permanent"} & set(route["command"].split())])
         if case.ask(stage, state).level == STOP:
             return f"{file.name} gives {case.ask(stage, state)}"
         state = case.state(stage, state)
