@@ -147,6 +147,26 @@ std::vector<Eviction> Relocator::drain(const std::set<std::string>& nodes, bool 
   return evictions;
 }
 
+std::set<std::string> Relocator::destinations(std::set<std::string> nodes,
+                                              const std::set<std::string>& sources) const {
+  std::set<std::string> found;
+  for (std::size_t index = 0; index < node_of_.size() && !nodes.empty(); ++index) {
+    const Shared::Tracked& pod = shared_->pods[index];
+    if (pod.is_bound || !sources.contains(shared_->state.nodes[node_of_[index]].name)) continue;
+    PodRules alone = *pod.rules;
+    alone.labels.clear();
+    alone.affinity.clear();
+    alone.anti_affinity.clear();
+    alone.spread.clear();
+
+    const NodeFilter filter(shared_->state, loads_, shared_->volumes, alone);
+    std::erase_if(nodes, [&](const std::string& node) {
+      return filter.accepts(shared_->node_index.at(node)) && found.insert(node).second;
+    });
+  }
+  return found;
+}
+
 void Relocator::start_elsewhere(Eviction& eviction, bool explains) {
   const Shared::Tracked& pod = shared_->pods[eviction.pod];
   const NodeFilter filter(shared_->state, loads_, shared_->volumes, *pod.rules);

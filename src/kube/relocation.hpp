@@ -58,6 +58,11 @@ class Relocator {
   std::vector<Eviction> drain(const std::set<std::string>& nodes, bool explains);
   void commit(const std::vector<Eviction>& evictions);
 
+  /// Those of `nodes` that have the labels, the volumes and the capacity for a pod that runs on one
+  /// of `sources`. The rules between pods are ignored, because they depend on the order of drains.
+  [[nodiscard]] std::set<std::string> destinations(std::set<std::string> nodes,
+                                                   const std::set<std::string>& sources) const;
+
   /// What the result of the eviction depends on.
   [[nodiscard]] std::vector<CodedText> assumptions(const Eviction& eviction) const;
   /// The work of draining each of the nodes once, in calls of a filter.

@@ -74,6 +74,7 @@ class OutageJudge {
   /// Why the nodes cannot be the next wave: a broken rule, or the obstacle that judge() would find.
   [[nodiscard]] Obstacle obstacle(const NameSet& nodes) const;
   Harm harm_of(const NameSet& nodes) { return placement_.harm_of(nodes); }
+  [[nodiscard]] const PoolPlacement& placement() const { return placement_; }
 
   /// With each pod on the node where it runs now.
   [[nodiscard]] const kube::Evictions& evictions() const { return evictions_; }

@@ -47,6 +47,10 @@ class PoolPlacement {
   PoolPlacement(const Pool& pool, const NameSet& nodes, bool explains);
 
   Harm harm_of(const NameSet& nodes);
+  /// Those of the listed `nodes` on which a pod that is evicted from `sources` could start.
+  [[nodiscard]] NameSet destinations(NameSet nodes, const NameSet& sources) const {
+    return courses_.front().relocator.destinations(std::move(nodes), sources);
+  }
   /// Takes the nodes down and brings them back. The result has the order of Pool::databases.
   std::vector<Aftermath> advance(const NameSet& nodes);
 

@@ -37,6 +37,42 @@ NameSet passing_part(const NameSet& nodes, const WaveTest& passes) {
   return part.empty() ? passing_part({middle, nodes.end()}, passes) : part;
 }
 
+/// The nodes of a roll that run no database pod.
+struct SpareNodes {
+  /// An evicted pod could start on them. Their own pods, if any, are in namespaces that use no
+  /// other spare node, so one wave for all of them stops no application as a whole.
+  NameSet empty;
+  std::map<std::string, NameSet> others;  ///< with the namespaces of the pods that a drain evicts
+};
+
+SpareNodes spare_nodes(const Pool& pool, const NameSet& nodes, const PoolPlacement& placement) {
+  NameSet occupied;
+  for (const auto& database : pool.databases) occupied.insert_range(database->facts().nodes);
+  SpareNodes spare;
+  for (const std::string& node : nodes) {
+    if (!occupied.contains(node)) spare.others[node];
+  }
+
+  std::map<std::string, int> nodes_of_namespace;
+  for (const kube::PodPointer& pod : pool.objects.pods) {
+    const auto node = spare.others.find(pod->node);
+    if (node != spare.others.end() && kube::is_drained(*pod) &&
+        node->second.insert(pod->name_space).second)
+      ++nodes_of_namespace[pod->name_space];
+  }
+
+  const auto is_shared = [&](const std::string& name) { return nodes_of_namespace.at(name) > 1; };
+  NameSet idle;
+  for (const kube::Machine& node : pool.objects.nodes) {
+    const auto found = spare.others.find(node.name);
+    if (found != spare.others.end() && std::ranges::none_of(found->second, is_shared))
+      idle.insert(node.name);
+  }
+  spare.empty = placement.destinations(std::move(idle), nodes);
+  for (const std::string& node : spare.empty) spare.others.erase(node);
+  return spare;
+}
+
 class RollPlanner {
  public:
   RollPlanner(Pool pool, NameSet nodes, RollSettings settings, bool is_saved = false)
@@ -66,8 +102,15 @@ class RollPlanner {
     if (const Obstacle limit = left.empty() ? std::nullopt : judge_.obstacle(left))
       several_waves_ = "with all nodes in one wave, " + limit->text;
 
-    // Moved pods can spoil the waves that were planned for later. Those nodes wait for a new round.
+    // In a single wave, no pod can restart twice. A running script relies on that wave staying
+    // whole.
     bool is_fewest = true;
+    if (left.size() > most || !several_waves_.empty() || harmless_part(left) != left) {
+      add_empty_waves(left, most, is_fewest);
+      std::erase_if(left, [&](const std::string& node) { return planned_.contains(node); });
+    }
+
+    // Moved pods can spoil the waves that were planned for later. Those nodes wait for a new round.
     while (!left.empty()) {
       const NameSet open = nodes_without_obstacle(left);
       if (open.empty()) return plan_without_waves(*left.begin());
@@ -187,6 +230,27 @@ class RollPlanner {
     const Grouping grouping = group_nodes(names.size(), constraints, most);
     is_fewest = is_fewest && grouping.is_fewest;
     return mapped(grouping.waves, named);
+  }
+
+  /// An evicted pod prefers an empty node, and would restart again if that node came later.
+  void add_empty_waves(const NameSet& nodes, std::size_t most, bool& is_fewest) {
+    SpareNodes spare = spare_nodes(pool_, nodes, judge_.placement());
+    for (NameSet wave : grouped(spare.empty, most, is_fewest)) {
+      // Other nodes without a database pod join the wave, which may save a later one.
+      NameSet namespaces;
+      std::erase_if(spare.others, [&](const auto& other) {
+        const auto& [node, own] = other;
+        if (wave.size() >= most || !common_nodes(namespaces, own).empty()) return false;
+        wave.insert(node);
+        if (judge_.obstacle(wave)) {
+          wave.erase(node);
+          return false;
+        }
+        namespaces.insert_range(own);
+        return true;
+      });
+      if (const NameSet part = harmless_part(wave); !part.empty()) add_wave(part);
+    }
   }
 
   /// As many of the nodes as can go down next without a lasting loss for any database.
