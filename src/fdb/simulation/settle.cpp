@@ -464,7 +464,7 @@ void start_pod(World& world, NewZones& zones, Member& group) {
         Condition::NodeTaintDetected, Condition::NodeTaintReplacing}) {
     group.conditions.clear(c);
   }
-  group.taints.clear();
+  group.taints = lookup(world.snapshot->node_taints, pod.node);
   load_configuration(world, group);
   if (!world.status.connection_string.empty() ||
       (world.snapshot->given.status && world.status.is_configured))

@@ -407,6 +407,12 @@ bool is_mere_difference(Condition c) {
          c == Condition::IncorrectSidecarImage;
 }
 
+/// Whether the condition shows that the plan's own pod would be replaced again.
+bool repeats_replacement(const World& world, const Member& group, Condition c) {
+  return (c == Condition::NodeTaintDetected || c == Condition::NodeTaintReplacing) &&
+         group.is_new_on_tainted_node() && world.spec.automation.replacements.enabled;
+}
+
 bool is_frozen(const World& world, const Member& group) {
   return !world.db.maintenance_zone.empty() && group.fault_domain == world.db.maintenance_zone;
 }
@@ -439,6 +445,8 @@ struct Verdict {
 };
 
 Verdict judge(const World& world, const Member& group, Condition c) {
+  if (repeats_replacement(world, group, c))
+    return {"the new pods tolerate a taint for which the operator replaces them", std::nullopt};
   if (triggers_replacement(c) || c == Condition::NodeTaintReplacing) {
     if (auto obstacle = replacement_obstacle(world, group); !obstacle.empty())
       return {std::move(obstacle), std::nullopt};
@@ -500,7 +508,7 @@ std::vector<TraceStep> unfinished_groups(const World& world, bool has_steps) {
   for (const Member& group : world.groups) {
     if (group.is_marked()) continue;
     for (const Condition c : group.conditions.list()) {
-      if (has_steps && !is_mere_difference(c)) continue;
+      if (has_steps && !is_mere_difference(c) && !repeats_replacement(world, group, c)) continue;
       // Only a taint that the spec ignores on purpose can last without leading to a replacement.
       if (c == Condition::NodeTaintDetected && world.spec.automation.replacements.enabled &&
           world.snapshot->given.nodes && !group.conditions.has(Condition::NodeTaintReplacing))

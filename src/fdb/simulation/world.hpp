@@ -45,6 +45,11 @@ struct Member : ProcessGroup {
   std::vector<Process> stopped{};  ///< the servers of its last pod, whose files the volume keeps
   bool has_unverified_data{};      ///< it is down, and only the passing of time suggests that the
                                    ///< database has healed
+
+  /// The operator ignores tolerations, so it would replace this new group in turn.
+  [[nodiscard]] bool is_new_on_tainted_node() const {
+    return is_new && conditions.has(Condition::NodeTaintReplacing);
+  }
 };
 
 /// What the snapshot's pods of a class tell of sizes.

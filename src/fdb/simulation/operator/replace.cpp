@@ -142,7 +142,7 @@ void replace_failed(World& world) {
     if (group.is_marked() || contains(world.spec.buggify.crash_loop, group.id)) continue;
     if (is_maintained(world.db, group)) continue;
     // Each replacement would fail in the same way, so the plan ends before the first one.
-    if (!group.rejection.empty() && group.was_touched) continue;
+    if ((!group.rejection.empty() && group.was_touched) || group.is_new_on_tainted_node()) continue;
     const auto condition = failure(world, group, taints_allowed);
     const bool skips = group.addresses.empty() && !world.by_locality() && !world.is_seed();
     if (skips && !is_tolerant) continue;
