@@ -408,6 +408,11 @@ std::vector<Machine> nodes_for_all_pods(const Input& input, const SetSpec& spec)
       }
     }
     for (const auto& [key, value] : asked.node_selector) node.labels[key] = value;
+    if (const auto& objects = input.live.scheduling; objects && !input.live.nodes.empty()) {
+      const std::string& model = (hosts.empty() ? input.live.nodes.back() : *hosts.front()).name;
+      kube::enlarge_to_fit(node, model, *objects, node.cpu_milli, node.memory_bytes);
+      kube::reserve_daemon_pods(node, model, *objects);
+    }
 
     const bool moves_pods = input.live.find(spec.component, spec.name) != nullptr;
     for (std::int64_t n = std::max<std::int64_t>(share, moves_pods ? std::ssize(hosts) : 0); n > 0;
@@ -485,12 +490,15 @@ void more_nodes(Candidates& into, const Input& input, const SetSpec& spec) {
   const std::vector<Machine> nodes = missing_nodes(input, spec);
   if (nodes.empty()) return;
 
-  std::vector<std::string> asked;
-  const Machine& node = nodes.front();
-  if (node.cpu_milli > 0) asked.push_back(kube::format_cpu(node.cpu_milli) + " cpu");
-  if (node.memory_bytes > 0) asked.push_back(kube::format_bytes(node.memory_bytes) + " memory");
+  // The DaemonSets can differ between the zones.
+  Machine largest;
+  for (const Machine& node : nodes) {
+    largest.cpu_milli = std::max(largest.cpu_milli, node.cpu_milli);
+    largest.memory_bytes = std::max(largest.memory_bytes, node.memory_bytes);
+  }
+  const std::string size = kube::allocatable_text(largest);
   std::string text = fmt::format("add {} with {}", counted(nodes.size(), "node"),
-                                 asked.empty() ? "free capacity" : join(asked, ", "));
+                                 size.empty() ? "free capacity" : size);
   if (needs_static_volume(input, spec)) {
     text += fmt::format(" and a {} of {}", trimmed(spec.storage_class + " volume"),
                         kube::format_bytes(spec.storage_bytes.value_or(0)));

@@ -24,8 +24,8 @@ operators::Source list_source(const std::string& name, const Json& items) {
 }
 
 Json node_object(const Machine& node) {
-  const Json size{{"cpu", fmt::format("{}m", node.cpu_milli)},
-                  {"memory", std::to_string(node.memory_bytes)},
+  const Json size{{"cpu", fmt::format("{}m", node.cpu_milli - node.used_cpu_milli)},
+                  {"memory", std::to_string(node.memory_bytes - node.used_memory_bytes)},
                   {"pods", "110"}};
   const Json ready{{"type", "Ready"}, {"status", "True"}};
   return {{"apiVersion", "v1"},
