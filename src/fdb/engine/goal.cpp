@@ -48,20 +48,28 @@ GoalChoice larger_storage_volumes(const Loaded& loaded, std::int64_t tenths) {
 }
 
 std::vector<operators::Ladder> fdb_ladders(const Loaded& loaded, const operators::Goal& goal,
-                                           const std::string& unit) {
+                                           const std::string& unit, std::int64_t zones) {
   const ClusterSpec& spec = loaded.desired;
   const std::int64_t needed = std::max<std::int64_t>(goal.hosts, goal.survives_zone ? 1 : 0);
   GoalChoice layout;
+  Redundancy redundancy = spec.redundancy();
+  bool lacks_zones = false;
   // The other cluster objects of the database would have to make the same edit.
   if (!spec.shares_database()) {
     // Replicas that are kept apart only by host survive a zone by the scheduler's luck.
-    if (goal.survives_zone && unit != report::kAvailabilityZone &&
-        !spec.redundancy().is_three_data_hall)
-      layout = zones_as_fault_domains(loaded);
-    if (spec.redundancy().fault_tolerance < needed)
-      layout.set.push_back(fmt::format("databaseConfiguration.redundancy_mode={}",
-                                       needed == 1 ? "double" : "triple"));
+    const bool is_by_zone = unit == report::kAvailabilityZone;
+    const bool needs_zones = goal.survives_zone && !is_by_zone && !redundancy.is_three_data_hall;
+    if (needs_zones) layout = zones_as_fault_domains(loaded);
+    if (redundancy.fault_tolerance < needed) {
+      const char* mode = needed == 1 ? "double" : "triple";
+      layout.set.push_back(fmt::format("databaseConfiguration.redundancy_mode={}", mode));
+      redundancy = redundancy_of(mode);
+    }
+    lacks_zones = (needs_zones || is_by_zone) && zones < coordinator_count(redundancy, 1);
   }
+  // No storage pod raises the tolerance of the mode, or gives each coordinator a zone of its own.
+  if (redundancy.fault_tolerance < goal.hosts || (lacks_zones && !layout.set.empty())) return {};
+
   const std::int64_t pods = wanted_pods(spec)[index(ProcessClass::Storage)];
   const auto spread =
       spread_rule(spec, loaded.desired_spec, ProcessClass::Storage, kube::kHostLabel);
@@ -127,16 +135,19 @@ engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal) {
           snapshot.groups,
           [](const ProcessGroup& one) { return one.process_class == ProcessClass::Storage; },
           [](const ProcessGroup& one) { return host_of(one); })};
-  space.ladders = [&](const auto& /*zones*/) {
-    return std::vector<std::vector<operators::Ladder>>{fdb_ladders(loaded, goal, fault_unit(now))};
+  space.ladders = [&](const auto& zones) {
+    return std::vector<std::vector<operators::Ladder>>{
+        fdb_ladders(loaded, goal, fault_unit(now), std::ssize(zones))};
   };
   space.simulate = [&](const GoalChoice& choice, const kube::SchedulingState& added,
                        std::uint64_t strategy) {
     return fdb_trial(loaded, settings, choice, added, strategy);
   };
-  space.limits =
-      "no redundancy mode tolerates more than 2 failures, and the search does not try "
-      "three_data_hall, regions or other scheduling rules";
+  space.limits = goal.survives_zone && goal.hosts <= 2
+                     ? "triple redundancy needs 5 availability zones"
+                     : "no redundancy mode tolerates more than 2 failures";
+  space.limits +=
+      ", and the search does not try three_data_hall, regions or other scheduling rules";
 
   const plan::Plan* saved = cluster.request.saved;
   const auto found = saved != nullptr ? confirm_goal(goal, space, *saved)
