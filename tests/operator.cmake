@@ -13,6 +13,8 @@ ballast_script_test(operator/fdb-new-groups operator operator/fdb_new_groups_tes
 ballast_script_test(operator/questions operator operator/questions_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-manifest operator operator/fdb_manifest_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-peers operator operator/fdb_peers_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(operator/fdb-fixes operator operator/fdb_fixes_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(operator/empty-nodes operator operator/empty_nodes_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-copies operator operator/fdb_copies_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 foreach(name advice answers arguments free_text goals hidden_values hints pipelines prerequisites printed_paths quotas successors unattended written_files)
   ballast_script_test(operator/${name} operator operator/${name}_test.py --bin "${CMAKE_BINARY_DIR}/bin")

@@ -128,7 +128,7 @@ bool is_typed_value(std::string_view path, std::string_view text) {
   return has_only(text, "./_-") &&
          is_at(
              "*.name *Name *Names *.namespace *.serviceAccount *.topologyKey *.faultDomain.key "
-             "*.faultDomain.value *.logGroup "
+             "*.faultDomain.value *.logGroup *.taintReplacementOptions*.key "
              "*.processGroupsToRemove* *.processGroupIDPrefix *.dataCenter *.dataHall *].id");
 }
 

@@ -240,7 +240,7 @@ class Summaries(ClusterTest):
         text = self.text(self.fdb, "plan", "--set=storageServersPerPod=2")
         self.assertIn("lower automationOptions.maxConcurrentReplacements", text)
         text = self.text(self.fdb, "plan", "--set=processCounts.storage=11")
-        self.assertIn(" 4 more of the nodes like", text)  # Two nodes are empty, and each takes one of the six pods.
+        self.assertIn("add 4 nodes like", text)  # Two nodes are empty, and each takes one of the six pods.
 
     def test_no_new_node_repairs_n_plus_one(self):
         words = ["hspace", "-t", DATA / "ganeti/office.data", "--nodes-for=2", "--add-node=hv10"]

@@ -31,6 +31,7 @@ SPELLINGS = (("zq7canary", "47110"), ("xj7canary", "93420"))
 TYPED = re.compile("|".join((
     r".*\.(name|namespace|serviceAccount|id|tag|tagSuffix|\w*Names?|\w*[iI]mage|\w*[vV]ersion)",  # objects, images and versions
     r".*\.(topologyKey|\w*[lL]abelKeys)|\.labels\.\w*(Class|ID)Labels|\.sidecarVariables",  # the names of labels and variables
+    r".*\.taintReplacementOptions.*\.key",  # the name of a taint, like that of a label
     r"\.(logGroup|dataCenter|dataHall|faultDomain\.(key|value|valueFrom))|.*\.topology\.note",  # the names of zones and groups
     r"\.(processGroupIDPrefix|processGroupsToRemove\w*|buggify\.blockRemoval)",  # the names of process groups
     r"\.databaseConfiguration\..*(engine|_mode|_type|_locality)",  # FoundationDB's own choices

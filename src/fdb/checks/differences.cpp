@@ -314,10 +314,15 @@ void new_owner(const SpecEdit& edit, RuleFindings& found) {
            edit.desired.of(group.process_class).pod.fields.contains("securityContext.fsGroup");
   };
   found.reason = "the new pods get new volumes";
-  found.add_if(edit.desired.enable_tls ||
-               !std::ranges::all_of(edit.snapshot.groups, has_fs_group) ||
-               !contains(edit.plan.steps, "security-context",
-                         [](const plan::Step& step) { return step.reason.code; }));
+  if (edit.desired.enable_tls) return found.add_if(true);
+  const bool lacks_fs_group = !std::ranges::all_of(edit.snapshot.groups, has_fs_group);
+  if (lacks_fs_group || !contains(edit.plan.steps, "security-context",
+                                  [](const plan::Step& step) { return step.reason.code; })) {
+    found.add(
+        fmt::format("{}. To give them new volumes, {}run the operator with "
+                    "--replace-on-security-context-change",
+                    found.rule.summary, lacks_fs_group ? "set fsGroup and " : ""));
+  }
 }
 
 void new_seed(const SpecEdit& edit, RuleFindings& found) {
@@ -645,13 +650,19 @@ class DifferenceReview {
     const auto is_pinned = [&](const std::string& old_image, const std::string& image) {
       return old_image == image && image == image_pattern(image, desired_);
     };
-    if (old_.version != desired_.version &&
-        (is_pinned(old_.main_image, desired_.main_image) ||
-         is_pinned(old_.sidecar_image, desired_.sidecar_image))) {
-      flag_unmodelled("spec.version",
-                      "imageConfigs pins the image tag, so the pods may never get the new "
-                      "binaries. Change the tag in the same edit.");
-    }
+    std::vector<std::string> lists;
+    if (is_pinned(old_.main_image, desired_.main_image))
+      lists.emplace_back("mainContainer.imageConfigs");
+    if (desired_.image_type == ImageType::Split &&
+        is_pinned(old_.sidecar_image, desired_.sidecar_image))
+      lists.emplace_back("sidecarContainer.imageConfigs");
+    if (old_.version == desired_.version || lists.empty()) return;
+    // The first entry that matches a version wins, and the old version must keep its image.
+    flag_unmodelled("spec.version",
+                    fmt::format("imageConfigs pins the image tag, so the pods may never get the "
+                                "new binaries. In the same edit, start {} with the entry "
+                                "{{version: {}, tag: TAG}}, where TAG is that version's image tag.",
+                                join(lists, " and "), to_string(desired_.version)));
   }
 
   /// The key looks as if it chose the fault domain, but it only steers the scheduler.

@@ -129,6 +129,15 @@ engine::Proposal rename_engine(const RemedyContext& context) {
                    Loss::None, "", {"databaseConfiguration.storage_engine=" + engine});
 }
 
+engine::Proposal present_configuration(const RemedyContext& context) {
+  engine::Assignments sets = context.reverted("databaseConfiguration");
+  if (sets.empty())
+    return advice("correct databaseConfiguration, or first start the processes that it needs");
+  return spec_edit(
+      "keep the present configuration until the new one is valid and has its processes", Loss::Wish,
+      "databaseConfiguration does not change", std::move(sets));
+}
+
 engine::Proposal restore_quorum() {
   return advice(
       "restore the quorum first: bring the coordinator pods back and keep their volumes. If they "
@@ -160,8 +169,7 @@ std::vector<engine::Proposal> database_remedies(const RemedyContext& context) {
   if (needs_quorum(context)) return {restore_quorum()};
   if (gate == "engine-name") return {rename_engine(context)};
   if (gate == "storage-migration") return migrations(context);
-  if (gate == "configure-refused")
-    return {advice("correct databaseConfiguration, or first start the processes that it needs")};
+  if (gate == "configure-refused") return {present_configuration(context)};
   if (gate == "no-address") return by_locality(context);
   if (gate == "wrong-address") return right_addresses(context);
   if (gate == "no-service") return {pods_before_services(context)};

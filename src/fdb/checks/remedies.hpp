@@ -3,8 +3,10 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "ballast/plan.hpp"
@@ -22,6 +24,14 @@ struct RemedyContext {
   const PlanOptions& options;
   const Simulation& simulation;  ///< that got stuck
   const TraceStep& dead_end;
+  /// Proposes the nodes that a Pending pod lacks, if more nodes help.
+  std::function<std::optional<engine::Proposal>(const Member&)> nodes_for = [](const Member&) {
+    return std::nullopt;
+  };
+  /// The assignments that revert the edit's changes below a field of the spec.
+  std::function<engine::Assignments(std::string_view)> reverted = [](std::string_view) {
+    return engine::Assignments();
+  };
 };
 
 /// A fix that is text only, so it cannot be tried.

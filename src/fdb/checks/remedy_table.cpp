@@ -5,19 +5,21 @@
 
 #include <algorithm>
 #include <array>
+#include <limits>
+#include <ranges>
 #include <set>
 #include <string_view>
 #include <utility>
 
 #include "core/contains.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_text.hpp"
+#include "doc/manifest.hpp"
 #include "fdb/checks/remedies.hpp"
-#include "fdb/checks/resilience.hpp"
 #include "fdb/model/counts.hpp"
 #include "fdb/simulation/operator/reconcilers.hpp"
 #include "fdb/simulation/operator/spread.hpp"
 #include "fdb/simulation/operator/upgrade.hpp"
-#include "kube/new_nodes.hpp"
 #include "kube/quantity.hpp"
 #include "kube/volume_binder.hpp"
 
@@ -148,7 +150,43 @@ class Table : RemedyContext {
       count_failed("let the operator replace failed process groups", "");
     }
     replace_groups("replace the process groups now", dead_end.targets);
+    exempt_taints();
     wait();
+  }
+
+  /// The operator ignores tolerations. Its manual exempts a key by giving it the largest duration.
+  void exempt_taints() {
+    std::set<std::string> keys;
+    for (const std::string& id : dead_end.targets) {
+      const Member* group = simulation.world.find(id);
+      if (group != nullptr && group->conditions.has(Condition::NodeTaintReplacing))
+        keys.insert_range(group->taints | std::views::keys);
+    }
+
+    constexpr std::string_view kPath = "automationOptions.replacements.taintReplacementOptions";
+    constexpr auto kNever = std::numeric_limits<std::int64_t>::max();
+    const std::vector<TaintOption>& rules = desired.automation.replacements.taints;
+    std::size_t next = rules.size();
+    std::vector<std::string> exempted;
+    engine::Assignments sets;
+    for (const std::string& key : keys) {
+      if (const TaintOption* rule = find_by(rules, key, &TaintOption::key)) {
+        if (rule->seconds == kNever) continue;
+        sets.push_back(
+            fmt::format("{}[{}].durationInSeconds={}", kPath, rule - rules.data(), kNever));
+      } else if (contains(rules, "*", &TaintOption::key)) {
+        sets.push_back(fmt::format("{}[{}]={{key: {}, durationInSeconds: {}}}", kPath, next++,
+                                   doc::flow_text(doc::Tree::string(key)), kNever));
+      } else {
+        continue;
+      }
+      exempted.push_back(key);
+    }
+    if (sets.empty()) return;
+    edits_.push_back(
+        spec_edit(fmt::format("exempt the {} {}, because the operator ignores tolerations",
+                              of_count(exempted.size(), "taint", "taints"), listed(exempted, 3)),
+                  Loss::Wish, "the operator replaces no pod for such a taint", std::move(sets)));
   }
 
   void missing_capacity() {
@@ -166,27 +204,20 @@ class Table : RemedyContext {
       add("replace one pod at a time, so that fewer pods run at once",
           "automationOptions.maxConcurrentReplacements=1");
     }
-    const ProcessGroup* peer = find_where(snapshot.groups, [&](const ProcessGroup& one) {
-      return pending != nullptr && one.process_class == pending->process_class &&
-             !host_of(one).empty();
-    });
-    const kube::Machine* model =
-        peer == nullptr || !snapshot.scheduling
-            ? nullptr
-            : find_by(snapshot.scheduling->nodes, host_of(*peer), &kube::Machine::name);
-    if (model != nullptr) {
-      const int most = std::min(kMostTries, static_cast<int>(simulation.world.groups.size()));
-      add_numbered(1, most, [&](int count) {
-        const FixEffect add_nodes = [node = *model, count](Cluster& cluster, PlanOptions&) {
-          add_new_nodes(kube::nodes_like(node, *cluster.scheduling,
-                                         {{kube::availability_zone(node.labels), count}}),
-                        cluster);
-        };
-        return engine::Proposal{
-            .text = fmt::format("add capacity: {} more of the nodes like {}", count, model->name),
-            .loss = Loss::Effort,
-            .effect = add_nodes};
-      });
+    if (auto nodes = pending == nullptr ? std::nullopt : nodes_for(*pending))
+      return edits_.push_back(std::move(*nodes));
+
+    // A recreated pod keeps its volume, which can tie it to a node that is too small.
+    if (pending != nullptr && !pending->is_new && pending->volume &&
+        !desired.replace_on_resource_change) {
+      add("replace the pods instead of recreating them, so that they can move to other nodes",
+          "replaceInstancesWhenResourcesChange=true");
+      costs(Loss::Effort, "all data of these pods is copied");
+    }
+    if (engine::Assignments sets = reverted("processes"); !sets.empty()) {
+      return edits_.push_back(spec_edit(
+          "keep the present pods and volumes, because more nodes of this kind would not help",
+          Loss::Wish, "their settings in processes do not change", std::move(sets)));
     }
     edits_.push_back(
         advice("add or free nodes that match the pod template, or relax its requests and rules",

@@ -296,7 +296,11 @@ void add_new_nodes(const kube::SchedulingState& added, Cluster& snapshot) {
   all.append(added);
   snapshot.surroundings = snapshot.scheduling =
       std::make_shared<const kube::SchedulingState>(std::move(all));
-  for (const kube::Machine& node : added.nodes) snapshot.node_labels[node.name] = node.labels;
+  for (const kube::Machine& node : added.nodes) {
+    snapshot.node_labels[node.name] = node.labels;
+    snapshot.node_taints[node.name] = mapped(
+        node.taints, [&](const kube::Taint& taint) { return std::pair(taint.key, snapshot.now); });
+  }
 }
 
 }  // namespace ballast::fdb

@@ -99,6 +99,17 @@ std::string command_for_edit(const LoadedCluster& cluster) {
                      engine::stage_options({.sets = request.selection.sets}));
 }
 
+/// A predicted state has placeholders for the IDs of the groups that an earlier stage has added.
+void note_random_removals(const LoadedCluster& cluster, Planned& planned) {
+  if (!cluster.inputs.is_predicted ||
+      !contains(planned.simulation.steps, "shrink", &TraceStep::reason))
+    return;
+  planned.plan.notes.push_back(
+      {"random-removal",
+       "The operator removes process groups in the order of their IDs, which it draws at random. "
+       "If an earlier stage has added groups of the class, it may remove others than these."});
+}
+
 engine::Answer with_state(engine::Response response, const LoadedCluster& cluster,
                           std::span<const Loaded> objects,
                           std::span<const Simulation> simulations) {
@@ -184,6 +195,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*
     if (!command.empty()) plan.notes.push_back({std::string(report::kCommandIfRunning), command});
     judge_as_running(cluster, plan);
   }
+  note_random_removals(cluster, *planned);
   return response_for(cluster, std::move(*planned));
 }
 
@@ -238,6 +250,9 @@ engine::OrErrors<SpreadResponse> answer_spread(const engine::InputSet& inputs,
     distribution.domains = domains;
     auto planned = checked_plan(*cluster, desired);
     if (!planned) return std::unexpected(planned.error());
+
+    // The engine asks again for each fix that it tries.
+    if (asked.is_trial) return response_for(*cluster, std::move(*planned));
 
     result.snapshot = cluster->loaded.snapshot;
     result.spread = plan_spread(result.snapshot, desired,

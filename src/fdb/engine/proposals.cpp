@@ -8,8 +8,12 @@
 #include "doc/manifest.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/checks/remedies.hpp"
+#include "fdb/checks/resilience.hpp"
+#include "fdb/engine/missing_nodes.hpp"
 #include "fdb/engine/questions.hpp"
 #include "fdb/model/counts.hpp"
+#include "kube/new_nodes.hpp"
+#include "report/verdict/verdict.hpp"
 #include <fmt/format.h>
 #include <set>
 
@@ -69,32 +73,60 @@ std::vector<ParameterList> with_parameter(const Loaded& loaded, const std::strin
   });
 }
 
-/// The processes must report their data halls before the redundancy mode relies on them.
-void propose_halls(const Loaded& loaded, Proposals& proposals) {
-  const ClusterSpec& spec = loaded.desired;
-  if (!spec.redundancy().is_three_data_hall ||
-      !spec.parameter(ProcessClass::Storage, "locality_data_hall", spec.data_hall).empty())
-    return;
+/// The assignment that gives a field of automationOptions its desired value again.
+std::string restored_option(const Loaded& loaded, const std::string& option) {
+  return engine::assignment_of("automationOptions." + option,
+                               value_at(loaded.desired_spec, {"automationOptions", option}));
+}
 
-  // The field dataHall would not do, because the unified image replaces no variable in it.
-  engine::Assignments halls =
-      mapped(with_parameter(loaded, fmt::format("locality_data_hall={}", kZoneVariable)),
-             &ParameterList::addition);
-  append_all(halls, node_label_access(loaded));
-  std::string end = "each process takes the availability zone of its node as its data hall";
-  if (spec.image_type == ImageType::Split) end += ", which needs the unified image";
+/// The processes must report their data halls, from enough hosts, before the redundancy mode relies
+/// on them. `world` is null if the cluster has peers.
+void propose_halls(const Loaded& loaded, const World* world, Proposals& proposals) {
+  const ClusterSpec& spec = loaded.desired;
+  if (!spec.redundancy().is_three_data_hall) return;
+
+  const std::string unit = world != nullptr && spec.data_hall.empty() ? fault_unit(*world) : "";
+  const bool is_by_zone = unit == report::kAvailabilityZone;
+  engine::Proposal proposal =
+      unit == "host" || is_by_zone ? nodes_for_halls(*world) : engine::Proposal();
+  const auto missing = static_cast<int>(proposal.new_nodes.count);
+  const bool lacks_halls =
+      spec.parameter(ProcessClass::Storage, "locality_data_hall", spec.data_hall).empty();
+  if (!lacks_halls && missing == 0) return;
+
+  engine::Assignments& first = proposal.before.emplace_back();
+  std::vector<std::string> ends;
+  if (lacks_halls) {
+    // The field dataHall would not do, because the unified image replaces no variable in it.
+    first = mapped(with_parameter(loaded, fmt::format("locality_data_hall={}", kZoneVariable)),
+                   &ParameterList::addition);
+    append_all(first, node_label_access(loaded));
+    ends.emplace_back("each process takes the availability zone of its node as its data hall");
+    if (spec.image_type == ImageType::Split) ends.back() += ", which needs the unified image";
+  }
+
+  if (lacks_halls && is_by_zone) {
+    // No running pod reports its host as a zone, so the operator would delete them all at once.
+    append_all(first, engine::Assignments{fmt::format("faultDomain.key={}", kube::kHostLabel),
+                                          "faultDomain.valueFrom=null",
+                                          "automationOptions.deletionMode=ProcessGroup"});
+    proposal.set = {restored_option(loaded, "deletionMode")};
+    ends.emplace_back("the hosts are the fault domains");
+  }
 
   // The operator spreads only the pods of one class, and each hall needs three hosts for
-  // coordinators.
+  // coordinators. No running pod moves to a new node.
   constexpr int kCoordinators = 9;
   const PerClass<int> pods = wanted_pods(spec);
-  if (std::max(pods[index(ProcessClass::Storage)], pods[index(ProcessClass::Log)]) <
-      kCoordinators) {
-    halls.push_back(fmt::format("processCounts.log={}", kCoordinators));
-    end += fmt::format(", and there are {} log pods for the coordinators", kCoordinators);
+  const int logs = pods[index(ProcessClass::Log)];
+  if (missing > 0 || std::max(pods[index(ProcessClass::Storage)], logs) < kCoordinators) {
+    const int enough = std::max(kCoordinators, logs + missing);
+    first.push_back(fmt::format("processCounts.log={}", enough));
+    ends.push_back(fmt::format("there are {} log pods for the coordinators", enough));
   }
-  proposals.push_back(
-      {.paths = {"databaseConfiguration.redundancy_mode"}, .before = {halls}, .end = end});
+  proposal.paths = {"databaseConfiguration.redundancy_mode"};
+  proposal.end = join(ends, ", and ");
+  proposals.push_back(std::move(proposal));
 }
 
 /// The operator ignores a process of another data center, so the processes first get the ID as a
@@ -118,12 +150,6 @@ void propose_data_center(const Loaded& loaded, Proposals& proposals) {
     proposal.set.push_back(engine::assignment_of(list.path, list.desired));
   }
   proposals.push_back(std::move(proposal));
-}
-
-/// The assignment that gives a field of automationOptions its desired value again.
-std::string restored_option(const Loaded& loaded, const std::string& option) {
-  return engine::assignment_of("automationOptions." + option,
-                               value_at(loaded.desired_spec, {"automationOptions", option}));
 }
 
 /// The operator groups the pods that it deletes by a variable, which they may not report yet.
@@ -241,17 +267,36 @@ std::vector<engine::Proposal> proposals_for(const LoadedCluster& cluster,
       if (step.action != Action::Blocked ||
           contains(proposals, step.gate, &engine::Proposal::block))
         continue;
-      propose_fixes(cluster, {*world.snapshot, world.spec, cluster.options, simulation, step},
-                    proposals);
+      const auto nodes_for = [&](const Member& pending) {
+        return nodes_for_pods(cluster, world, pending);
+      };
+      // --set reaches neither a peer nor the target of an undo.
+      const auto reverted = [&](std::string_view field) {
+        const bool is_own =
+            &simulation == simulations.data() && cluster.request.asks<engine::Edit>();
+        return is_own ? reverted_changes(cluster.loaded, field) : engine::Assignments();
+      };
+      propose_fixes(
+          cluster,
+          {*world.snapshot, world.spec, cluster.options, simulation, step, nodes_for, reverted},
+          proposals);
     }
   }
   if (!cluster.request.asks<engine::Edit>()) return proposals;
 
   const Loaded& loaded = cluster.loaded;
-  propose_halls(loaded, proposals);
+  propose_halls(loaded, cluster.peers.empty() ? &simulations.front().world : nullptr, proposals);
   propose_data_center(loaded, proposals);
   propose_single_deletions(loaded, plan, proposals);
   propose_replacement_limits(loaded, plan, proposals);
+  // A route that the edit needs anyway must not overrule a class that drops settings on purpose.
+  if (contains(plan.notes, "own-template", &CodedText::code) &&
+      engine::version_changes(objects).empty() &&
+      std::ranges::none_of(proposals, &engine::Proposal::has_stages)) {
+    if (engine::Proposal repeated = repeated_general_settings(loaded); repeated.has_stages())
+      proposals.push_back(std::move(repeated));
+  }
+  append_all(proposals, same_edit_for_peers(cluster));
   // These stages would have to change the peers too.
   if (!cluster.peers.empty()) return proposals;
 

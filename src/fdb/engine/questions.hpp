@@ -43,6 +43,14 @@ std::vector<engine::Proposal> proposals_for(const LoadedCluster& cluster,
                                             const plan::Plan& plan,
                                             std::span<const engine::EditedObject> objects);
 
+/// Gives the peers the changes of each field that all operators apply to the whole database.
+std::vector<engine::Proposal> same_edit_for_peers(const LoadedCluster& cluster);
+/// Gives the changed fields below `field` their current values. Empty for a new cluster.
+engine::Assignments reverted_changes(const Loaded& loaded, std::string_view field);
+/// Repeats the general settings in each template or list of parameters that a class newly gets. It
+/// is no route if nothing is missing.
+engine::Proposal repeated_general_settings(const Loaded& loaded);
+
 /// Applies what the fixes of a trial change outside the spec.
 void apply_effects(const engine::Request& request, Cluster& snapshot, PlanOptions& options);
 

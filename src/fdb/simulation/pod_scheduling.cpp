@@ -77,7 +77,8 @@ void add_placement_rules(const World& world, const ClusterSpec& spec, const Proc
   pod.preferences.pods.push_back({{spec.fault_domain.key, std::move(selector)}, -1});
 }
 
-/// The pod that the operator builds for a process group.
+}  // namespace
+
 kube::PodRules operator_pod(const World& world, const ClusterSpec& spec,
                             const ProcessGroup& group) {
   const ProcessSettings& settings = spec.processes[index(group.process_class)];
@@ -101,6 +102,8 @@ kube::PodRules operator_pod(const World& world, const ClusterSpec& spec,
     pod.claims.push_back(data_claim(settings.volume, group.volume->name, pod.unchecked));
   return pod;
 }
+
+namespace {
 
 /// What the zone is set from: the node's name, one of its labels, or a variable that usually holds
 /// its label for the fault domain key. Empty if the zone does not depend on the node.
@@ -305,8 +308,10 @@ void PodScheduling::place(World& world, Member& group) {
                                           "automationOptions.maxConcurrentReplacements"
                                         : "")});
     }
-    pending_.try_emplace(group.id, Pending{world.now, ""}).first->second.reason =
-        bindings.error().reason;
+    Pending& pending = pending_.try_emplace(group.id, Pending{world.now, ""}).first->second;
+    pending.reason = bindings.error().reason;
+    pending.cpu_milli = kube::amount_of(wanted->requests, "cpu");
+    pending.memory_bytes = kube::amount_of(wanted->requests, "memory");
     if (group.pod_created) world.edit(group).pod_created = false;
     pod.phase = Phase::Pending;
     pod.is_ready = false;
@@ -350,18 +355,42 @@ void PodScheduling::run(World& world) {
   if (!has_started_) start(world);
   if (!scheduler_) return;
   forget_deleted(world);
+
+  // A rollout can leave hundreds of pods Pending for hundreds of passes, so a pod is not tried
+  // again while it is too large for every node.
+  const auto most_free = [&](const std::string& resource) {
+    std::int64_t most = 0;
+    if (pending_.empty()) return most;
+    for (const kube::NodeLoad& load : scheduler_->loads())
+      most = std::max(most, kube::amount_of(load.free, resource));
+    return most;
+  };
+  const std::int64_t cpu = most_free("cpu");
+  const std::int64_t memory = most_free("memory");
   for (Member& group : world.groups) {
-    if (group.pod && (group.pod_created || pending_.contains(group.id))) place(world, group);
+    bool is_due = group.pod_created;
+    if (const auto found = pending_.find(group.id); found != pending_.end()) {
+      Pending& pending = found->second;
+      is_due = is_due || (pending.cpu_milli <= cpu && pending.memory_bytes <= memory);
+      pending.is_skipped = !is_due;
+    }
+    if (group.pod && is_due) place(world, group);
   }
 }
 
-bool PodScheduling::blocks(World& world, std::optional<Time> next) const {
+bool PodScheduling::blocks(World& world, std::optional<Time> next) {
   const auto is_stuck = [&](const auto& entry) {
     if (entry.second.is_inherited) return false;
     return !next ||
            *next >= entry.second.since + world.spec.automation.replacements.failure_seconds;
   };
   if (std::ranges::none_of(pending_, is_stuck)) return false;
+  // The reasons of the pods that run() has skipped are outdated.
+  for (Member& group : world.groups) {
+    if (const auto pending = pending_.find(group.id);
+        pending != pending_.end() && pending->second.is_skipped)
+      place(world, group);
+  }
   world.pass.blocks.clear();
   world.pass.waits.clear();
   // The plan ends here, so it does not wait for the operator to replace the Pending pods.

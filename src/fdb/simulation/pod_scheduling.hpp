@@ -30,7 +30,7 @@ class PodScheduling {
 
   /// Ends the plan if a pod is still Pending and nothing else can happen before the operator would
   /// replace it. `next` is the time of the next pass, if there is one.
-  bool blocks(World& world, std::optional<Time> next) const;
+  bool blocks(World& world, std::optional<Time> next);
 
   /// Whether the zones of new pods come from their nodes.
   [[nodiscard]] bool decides_zones() const { return decides_zones_; }
@@ -57,7 +57,10 @@ class PodScheduling {
   struct Pending {
     Time since = 0;
     std::string reason;
-    bool is_inherited = false;  ///< the reconcilers judge a pod that the snapshot has as Pending
+    bool is_inherited = false;   ///< the reconcilers judge a pod that the snapshot has as Pending
+    std::int64_t cpu_milli = 0;  ///< its request, once it has been tried
+    std::int64_t memory_bytes = 0;
+    bool is_skipped = false;  ///< in the last pass
   };
 
   void start(const World& world);
@@ -82,6 +85,9 @@ class PodScheduling {
 /// The paths of the template's fields that are not modelled are appended to `unchecked`.
 kube::ClaimRequest data_claim(const VolumeTemplate& volume, std::string claim_name,
                               std::vector<std::string>& unchecked);
+
+/// The pod that the operator builds from `spec` for a process group, which must have a pod.
+kube::PodRules operator_pod(const World& world, const ClusterSpec& spec, const ProcessGroup& group);
 
 /// The pods that have a node, by process group ID, as the operator would recreate them.
 std::map<std::string, kube::RecreatedPod> recreated_pods(const World& world);

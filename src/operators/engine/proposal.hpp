@@ -39,7 +39,7 @@ struct NewNodes {
 };
 
 struct Proposal {
-  std::string text{};  ///< only a fix prints it
+  std::string text{};
   plan::Loss loss = plan::Loss::None;
   std::string cost{};  ///< in words; empty if there is none
   Assignments set{};   ///< they join the stage that has the user's changes
@@ -48,7 +48,7 @@ struct Proposal {
   /// What a fix without assignments changes, as a function of the database's own model. Only that
   /// database reads it, from Request::effects.
   std::any effect{};
-  NewNodes new_nodes{};
+  NewNodes new_nodes{};  ///< a route has them from its first stage on, and prints `text` for them
   /// The same fix with ever larger numbers. The smallest that is accepted takes its place.
   std::vector<Proposal> stronger{};
   /// It is left out if an earlier fix works and loses no more than this.
@@ -58,12 +58,14 @@ struct Proposal {
   std::vector<std::string> paths{};
   std::vector<Assignments> before{};  ///< the stages that precede those changes, in order
   std::vector<Assignments> after{};
+  Assignments peer_set{};  ///< like `set`, for each peer; only a route can have them
+  bool is_route = false;   ///< even with one stage, so an edit that only needs review gets it too
   bool drops_changes = false;  ///< the proposal takes their place
   std::string end{};           ///< a clause about what stays different from the request
   /// An assumption that no stage may need. An accepted edit that has it gets this route too.
   std::string_view avoids{};
 
-  [[nodiscard]] bool has_stages() const { return !before.empty() || !after.empty(); }
+  [[nodiscard]] bool has_stages() const { return is_route || !before.empty() || !after.empty(); }
 };
 
 }  // namespace ballast::engine

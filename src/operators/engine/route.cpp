@@ -171,7 +171,8 @@ class RouteSearch {
     for (const Division& division : divisions_of(start_.request, rejected_)) {
       if (!is_worth_trying(division)) continue;
       reached_.clear();
-      if (auto route = search(division, {0, start_.with_fix(division.replacement)})) return route;
+      const Query start = start_.with_fix(division.replacement).with_fix(division.nodes);
+      if (auto route = search(division, {0, start})) return route;
     }
     return std::nullopt;
   }
@@ -243,6 +244,10 @@ class RouteSearch {
       response.state.reset();
     }
     if (child.done != division.all()) reached_.insert(child.done);
+    if (Proposal& fix = stage.proposal; node.done == 0 && division.nodes.new_nodes.count > 0) {
+      fix.text = division.nodes.text + (fix.text.empty() ? "" : ", and " + fix.text);
+      fix.new_nodes.append(division.nodes.new_nodes);
+    }
     std::string text = stage_text(division, next, stage.proposal, response.edit);
     if (std::ranges::any_of(response.plan->steps, report::is_by_hand)) {
       text += ", and " + division.replacement.text;
@@ -349,8 +354,8 @@ std::string route_text(const FoundRoute& route) {
     return report::shown_level(report::review_of(leg.stage->plan));
   }));
   std::string text =
-      route.legs.size() == 1 ? "" : fmt::format("use {} stages: ", route.legs.size());
-  text += "first " + joined(route.legs, "; then ", &RouteLeg::text);
+      route.legs.size() == 1 ? "" : fmt::format("use {} stages: first ", route.legs.size());
+  text += joined(route.legs, "; then ", &RouteLeg::text);
 
   const auto nodes = filtered(
       route.legs, [](const RouteLeg& leg) { return leg.stage->prerequisite.new_nodes.count > 0; },

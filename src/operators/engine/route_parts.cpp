@@ -226,6 +226,7 @@ class Divider {
       return contains(proposal.set, assigned_path(own), assigned_path);
     });
     absorb(inserted_part(proposal.set, changes.kind), changes);
+    append_all(changes.peer_sets, proposal.peer_set);
     // No input shows whether the switch relies on the other changes, as a CA does on the
     // certificates. If it needs a stage of preparation anyway, it waits for them too.
     for (std::size_t i = 0; i < division.parts.size(); ++i) {
@@ -237,6 +238,8 @@ class Divider {
     for (const Assignments& sets : proposal.after) chain(inserted_part(sets, PartKind::Reduction));
 
     division.has_proposals = true;
+    if (proposal.new_nodes.count > 0)
+      division.nodes = {.text = proposal.text, .new_nodes = proposal.new_nodes};
     if (!proposal.end.empty()) division.ends.push_back(proposal.end);
     if (!proposal.avoids.empty()) division.avoids = proposal.avoids;
   }

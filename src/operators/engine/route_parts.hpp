@@ -40,6 +40,7 @@ struct Division {
   bool has_proposals = false;
   /// With its effect, a stage has the user replace the servers that cannot follow the edit.
   Proposal replacement{};
+  Proposal nodes{};  ///< that the user adds before the first stage
 
   [[nodiscard]] PartSet all() const { return (PartSet{1} << parts.size()) - 1; }
   /// The stage that applies `next` after `done`.

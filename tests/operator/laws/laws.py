@@ -276,9 +276,9 @@ def added_nodes(case: Case, _draw: Random) -> Iterator[Trial]:
     for edit in demanding_edits(case):
         answer = case.ask(plan(edit))
         texts = " ".join(one["text"] for block in answer.blocks for one in block.get("remedies", []) if "blocked_by" not in one)
-        if found := re.search(r"(\d+) more of the nodes like (node-\d+)", texts):
-            counts = {case.cluster.zone_of[found[2]]: int(found[1])}
-        elif (found := re.search(r"add (\d+) nodes? with (\d+) cpu", texts)) and int(found[2]) < case.shape.cpus:
+        if found := re.search(r"add \d+ nodes? like node-\d+ \((.*?)\)(?!, but)", texts):
+            counts = {zone: int(count) for count, zone in re.findall(r"(\d+) in ([\w-]+)", found[1])}
+        elif (found := re.search(r"add (\d+) nodes? with (\d+)(m?) allocatable cpu", texts)) and int(found[2]) / (1000 if found[3] else 1) <= case.shape.cpus:
             counts = dict.fromkeys(case.cluster.zones, int(found[1]))
         else:
             continue
