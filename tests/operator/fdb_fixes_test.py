@@ -170,5 +170,42 @@ class Remedies(Clusters):
         self.assertEqual([row["wanted"] for row in json.loads(done.stdout)["tables"]["classes"] if row["class"] == "storage"], [6])
 
 
+class Prose(Clusters):
+    """Advice that names an edit, but has no assignments."""
+
+    db = "fdb"
+
+    def advice(self, plan):
+        return " ".join(fix["text"] for fix in fixes(plan))
+
+    def test_removal_before_a_new_command_line(self):
+        inputs = self.write(voters=5, data_pods=7, hosts=9)
+        removal, knob = sets("processGroupsToRemove=[storage-4]", "processes.general.customParameters=[knob_max_trace_lines=2000000]")
+        self.assertIn("finish the removal first", self.advice(self.ask(inputs, "plan", removal, knob)))
+        self.assertNotIn(self.ask(inputs, "plan", removal, "--then", knob)["verdict"], REJECTED)
+
+    def test_double_redundancy_allows_a_roll(self):
+        single = self.state(self.write(voters=5, replicas=2), *sets("databaseConfiguration.redundancy_mode=single"))
+        self.assertIn("set redundancy_mode to double", self.advice(self.ask(single, "roll")))
+        double = sets("databaseConfiguration.redundancy_mode=double")
+        self.assertNotIn(self.ask(single, "plan", *double)["verdict"], REJECTED)
+        self.assertNotIn(self.ask(self.state(single, *double), "roll")["verdict"], REJECTED)
+
+    def test_nearest_storage_class(self):
+        inputs, field = self.write(voters=5, spares=9), "processes.general.volumeClaimTemplate.spec.storageClassName"
+        (name,) = re.findall(r"the nearest is (\w+)", self.advice(self.ask(inputs, "plan", *sets(f"{field}=diskz"))))
+        self.assertNotIn(self.ask(inputs, "plan", *sets(f"{field}={name}"))["verdict"], REJECTED)
+
+    def test_label_for_the_selector_of_the_operator(self):
+        cluster = build(Shape("fdb", voters=5))
+        cluster.operator["spec"]["template"]["spec"]["containers"][0]["args"] = ["--label-selector=shard=one"]
+        cluster.resource["metadata"]["labels"] = {"shard": "one"}
+        edit = sets("labels.resourceLabels.shard=one")
+        self.assertIn("with kubectl label, and set it in labels.resourceLabels", self.advice(self.ask(self.write(cluster), "plan", *edit)))
+        for item in cluster.of_kind("Pod") + cluster.of_kind("PersistentVolumeClaim"):
+            item["metadata"].setdefault("labels", {})["shard"] = "one"
+        self.assertNotIn(self.ask(self.write(cluster), "plan", *edit)["verdict"], REJECTED)
+
+
 if __name__ == "__main__":
     harness.main()

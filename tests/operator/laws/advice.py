@@ -25,7 +25,7 @@ from laws.trials import LEVELS, NO_EDIT, PASS, STOP, Case, Question, build, plan
 
 EDITS_OF_A_CLUSTER = 5
 LATER_CHANGES = {
-    "fdb": {"restart": ["processes.general.customParameters=[knob_max_trace_lines=3000000]"], "upgrade": ["version={}"]},
+    "fdb": {"restart": ["processes.general.customParameters[{parameters}]=knob_max_trace_lines=3000000"], "upgrade": ["version={}"]},
     "tidb": {"restart": ["annotations.restarted=yes"], "upgrade": ["version={}"]},
 }
 NEXT_RELEASE = {"7.1.67": "7.1.68", "7.3.70": "7.3.71", "7.4.5": "7.4.6", "v7.5.6": "v7.5.7", "v8.5.6": "v8.5.7"}
@@ -73,7 +73,7 @@ class Follower:
     def with_nodes(self, text):
         """The inputs with the nodes that the text asks for. They have the present size, unless it names a larger one."""
         case = self.case
-        found = re.search(r"\badd (\d+) (?:more )?nodes?\b|(\d+) more of the nodes like (node-\d+)", text)
+        found = re.search(r"\badd (\d+) nodes?\b", text)
         if not found:
             return self.start
         cluster = build(case.shape)
@@ -84,9 +84,9 @@ class Follower:
         for count, zone in re.findall(r"(\d+) in (zone-.|new-zone-\d+)", text):
             counts[zone] += int(count)
         if not counts:
-            counts = {cluster.zone_of[found[3]]: int(found[2])} if found[3] else dict.fromkeys(cluster.zones, int(found[1]))
-        for amount, unit in re.findall(r"([\d.]+)(m?) cpu", text):
-            cluster.node_cpus = max(cluster.node_cpus, math.ceil(float(amount) / (1000 if unit else 1)) + 1)
+            counts = dict.fromkeys(cluster.zones, int(found[1]))
+        for amount, unit in re.findall(r"([\d.]+)(m?) allocatable cpu", text):
+            cluster.node_cpus = max(cluster.node_cpus, math.ceil(float(amount) / (1000 if unit else 1)))
         for zone, count in counts.items():
             for number in range(count):
                 cluster.add_node(f"new-{zone}-{number}", zone)
@@ -103,7 +103,9 @@ class Follower:
         """A change that needs stages is as good as the worst stage of its route."""
         edited = next((edit.values["version"] for edit in self.edits if "version" in edit.values), None)
         release = NEXT_RELEASE[edited] if edited and is_edited else FIRST_UPGRADE[self.case.db]
-        answer = self.case.ask(sets(change, [one.format(release) for one in LATER_CHANGES[self.case.db][change]]), state)
+        # The new knob must not take the place of the data hall, which is the only parameter that advice adds.
+        parameters = int(any("locality_data_hall=" in file.read_text() for file in state.iterdir()))
+        answer = self.case.ask(sets(change, [one.format(release, parameters=parameters) for one in LATER_CHANGES[self.case.db][change]]), state)
         route = answer.document.get("route")
         # A cluster whose restart needs a fix first is the trap that this law looks for.
         if route and change == "upgrade":

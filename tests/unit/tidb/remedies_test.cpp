@@ -209,10 +209,10 @@ TEST_CASE("no room: nodes, and what asks for less with what is given up") {
   Case request = request_for("", wished(3));
   request.nodes = {{"nodes.yaml", "nodes: [{name: a, allocatable: {cpu: 4, memory: 8Gi}}]\n"}};
   const auto fewer = first_block_of(request);
-  REQUIRE(
-      way_out(fewer) ==
-      "U-CAPACITY: add 1 node with 2 cpu, 2Gi memory for demo-tikv; use 2 replicas of demo-tikv, "
-      "which fit");
+  REQUIRE(way_out(fewer) ==
+          "U-CAPACITY: add 1 node with 2 allocatable cpu, 2Gi allocatable memory for demo-tikv; "
+          "use 2 replicas of demo-tikv, "
+          "which fit");
   CHECK(fewer->remedies.back().set == std::vector<std::string>{"tikv.replicas=2"});
 
   request = request_for(values(1), values(1, "  resources: {requests: {cpu: 6, memory: 2Gi}}\n"));
@@ -223,7 +223,7 @@ TEST_CASE("no room: nodes, and what asks for less with what is given up") {
                    "[{type: Ready, status: \"True\"}]}\n"}};
   const Input input = input_from(request);
   CHECK(fixes_for(input, *plan_steps(input).first_block()).front().text ==
-        "add 1 node with 6 cpu, 2Gi memory for demo-tikv");
+        "add 1 node with 6 allocatable cpu, 2Gi allocatable memory for demo-tikv");
   const auto bigger = first_block_of(request);
   REQUIRE(way_out(bigger) == "U-CAPACITY: lower the requests to fit the smallest node, a");
   CHECK(bigger->remedies.back().set.front() == "tikv.resources.requests.cpu=4");
