@@ -123,6 +123,12 @@ void propose_halls(const Loaded& loaded, const World* world, Proposals& proposal
     const int enough = std::max(kCoordinators, logs + missing);
     first.push_back(fmt::format("processCounts.log={}", enough));
     ends.push_back(fmt::format("there are {} log pods for the coordinators", enough));
+    // An upgrade replaces all log pods, and the new ones need not cover nine hosts.
+    if (pods[index(ProcessClass::Storage)] < kCoordinators) {
+      first.push_back(fmt::format("processCounts.storage={}", kCoordinators));
+      ends.back() = fmt::format("there are {} log pods and {} storage pods for the coordinators",
+                                enough, kCoordinators);
+    }
   }
   proposal.paths = {"databaseConfiguration.redundancy_mode"};
   proposal.end = join(ends, ", and ");
