@@ -389,9 +389,9 @@ class Table : RemedyContext {
       has_agent = has_agent || is_agent;
       has_application = has_application || (!is_agent && pod_of_client(world, client).empty());
     }
+    if (has_application) advise("upgrade these clients first");
     // An agent has a single library, so it cannot be upgraded before the database.
-    add(has_application
-            ? "upgrade these clients first, or ignore them if you know that they are not needed"
+    add(has_application ? "ignore these clients if you know that they are not needed"
         : has_agent ? "ignore their log group, and set the version of the FoundationDBBackup right "
                       "after the restart"
                     : "end the fdbcli sessions in these pods, or ignore their log group",
