@@ -145,7 +145,8 @@ class Remedies(Clusters):
     def test_new_version_gets_an_image_entry(self):
         pinned = "{tag: 7.3.69-own}"
         inputs = self.state(self.write(self.cluster()), *sets(f"mainContainer.imageConfigs=[{pinned}]"))
-        (entry,) = re.findall(r"start mainContainer.imageConfigs with the entry (\{.*?\})", warnings(self.ask(inputs, "plan", "--set=version=7.4.5"))["not-modelled"])
+        (entry,) = re.findall(r"start mainContainer.imageConfigs with the entry (\{.*?\})",
+                              warnings(self.ask(inputs, "plan", "--set=version=7.4.5"))["not-modelled"])
         self.expect(self.ask(inputs, "plan", *sets("version=7.4.5", f"mainContainer.imageConfigs=[{entry.replace('TAG', '7.4.5-own')}, {pinned}]")), "safe")
 
     def test_scale_in_after_a_scale_out_depends_on_random_ids(self):

@@ -215,18 +215,18 @@ class Tidb(Changes):
         """replace-nodes-for-local-disk.md"""
         cluster = self.cluster(spares=0, provisioner="local.example.com", has_local_disks=True)
         cluster.grow("tikv", 6, cpus=32)
-        first, last = self.route(self.write(cluster), {"tikv.requests.cpu": "24", "tikv.requests.storage": "2000Gi"})
-        self.assertEqual((first[0], last), ("+shop-tikv-set-2.tikv.replicas=6", ["tikv.replicas=0"]))
+        first, *rest = self.route(self.write(cluster), {"tikv.requests.cpu": "24", "tikv.requests.storage": "2000Gi"})
+        self.assertEqual((first[0], rest), ("+shop-tikv-set-2.tikv.replicas=6", [["tikv.replicas=0"], ["tikv=null"]]))
 
     def test_a_route_says_how_many_nodes_are_missing(self):
         """replace-nodes-for-local-disk.md: Prerequisites"""
         for spares, missing in ((0, 6), (4, 2)):
             cluster = self.cluster(spares=spares)
             route = self.edit(self.write(cluster), {"tikv.storageClassName": "fast"})[0]["route"]
-            self.assertEqual([stage["verdict"] for stage in route["stages"]], ["unchecked"] * 2)
+            self.assertEqual([stage["verdict"] for stage in route["stages"]], ["unchecked"] * 3)
             self.assertIn(f"add {missing} nodes", route["text"])
             cluster.grow("tikv", missing)
-            self.assertEqual(len(self.route(self.write(cluster), {"tikv.storageClassName": "fast"})), 2)
+            self.assertEqual(len(self.route(self.write(cluster), {"tikv.storageClassName": "fast"})), 3)
 
     def test_ebs_volumes_are_modified_in_place(self):
         """The release notes of v1.4.0: VolumeModifying"""

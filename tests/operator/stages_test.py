@@ -193,7 +193,7 @@ class Tidb(Stages):
         for size, is_route in (("400Gi", True), ("600Gi", False)):
             done = harness.run("htidb", "plan", "--current", BILLING, f"--set=tikv.requests.storage={size}", "--stages", self.new_directory(), status=(0, 3))
             self.assertEqual("follow the route" in done.stderr, is_route, done.stderr)
-            self.assertEqual("--then --set 'tikv.replicas=0' --save-plan" in done.stderr, is_route, done.stderr)
+            self.assertEqual("--then --set 'tikv=null' --save-plan" in done.stderr, is_route, done.stderr)
 
     def test_a_budget_with_a_minimum_gets_a_second_one(self):
         cluster, directory = build(Shape("tidb", domain="zone")), self.new_directory()
@@ -219,9 +219,12 @@ class Tidb(Stages):
         self.assertNotIn("route", self.ask(BILLING, "plan", "--set=version=v7.5.6", "--set=tidb.replicas=4", "--stages", directory))
         self.assertEqual(list(directory.iterdir()), [])
 
-    def test_a_fix_that_lacks_space_says_so(self):
-        fixes = self.ask(self.half_full(), "plan", "--set=tikv.replicas=2")["blocked"][0]["remedies"]
-        self.assertEqual([fix.get("blocked_by") for fix in fixes if fix.get("set") == ["tikv.replicas=3"]], ["W-DRAIN-NO-ROOM"])
+    def test_a_fix_keeps_enough_stores_for_the_data(self):
+        inputs = self.half_full()
+        self.assertEqual(self.ask(inputs, "plan", "--set=tikv.replicas=3")["blocked"][0]["code"], "W-DRAIN-NO-ROOM")
+        fixes = self.ask(inputs, "plan", "--set=tikv.replicas=2")["blocked"][0]["remedies"]
+        self.assertEqual([fix["set"] for fix in fixes if fix["text"].startswith("stay at")], [["tikv.replicas=6"]])
+        self.assertFalse([fix for fix in fixes if "blocked_by" in fix])
 
     def test_a_misspelt_class(self):
         (fix,) = self.ask(BILLING, "plan", "--set=+big.tikv.storageClassName=disk")["blocked"][0]["remedies"]

@@ -45,6 +45,7 @@ engine::OrErrors<CheckedPlan> replayed_plan(const LoadedCluster& cluster, const 
   const auto problems = find_broken_rules({snapshot, desired, options, planned.simulation.steps});
   if (!problems.empty()) return engine::broken_plan(problems);
 
+  if (!cluster.request.needs_placements(planned.plan)) return CheckedPlan{std::move(planned), {}};
   const auto plan_with = [&](const PlanOptions& other) {
     return make_plan(snapshot, desired, other, generation).plan;
   };

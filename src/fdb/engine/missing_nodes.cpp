@@ -161,7 +161,7 @@ class NodeSearch {
     Cluster snapshot = *end_.snapshot;
     add_new_nodes(nodes(count), snapshot);
     const Simulation tried = simulate(snapshot, end_.spec, end_.options);
-    budget_.charge(tried.world.groups.size(), tried.steps.size());
+    budget_.charge(tried.world.groups.size() + tried.steps.size(), end_.groups.size());
     return std::ranges::none_of(tried.steps, [&](const TraceStep& step) {
       return is_block(step, "unschedulable") && (step.classes & class_bit(class_)) != 0;
     });

@@ -53,6 +53,8 @@ struct EditFacts {
   std::vector<std::string> guards{};
   /// The fields that can rely on other changes, as the switch for TLS does on the certificates.
   std::vector<std::string> switches{};
+  /// A routine edit that needs spare capacity. A route that needs review must leave it possible.
+  Assignments later_edit{};
 };
 
 struct FieldChange {

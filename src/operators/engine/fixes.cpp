@@ -64,6 +64,13 @@ const report::Check* flaw_of(const report::Review& with_fix, const report::Revie
   });
 }
 
+/// More nodes, a missing object or a repair do no harm. They can only reveal a problem of the edit
+/// that the block has hidden.
+bool only_reveals(const Proposal& proposal) {
+  return proposal.set.empty() &&
+         (proposal.new_nodes.count > 0 || proposal.loss == plan::Loss::None);
+}
+
 /// Whether the plan with a fix has a danger or a block that the plan without it lacks. A problem
 /// that the cluster already has explains any further block.
 bool adds_rejection(const plan::Plan& fixed, const report::Review& with_fix,
@@ -155,9 +162,8 @@ struct FixSearch {
       fix.flaw = flaw->moment.empty() ? flaw->text : flaw->moment;
       fix.flaw_code = flaw->cause;
     }
-    // More nodes do no harm. They only reveal a problem that the block has hidden.
-    const bool only_adds_nodes = fix.proposal.new_nodes.count > 0 && fix.proposal.set.empty();
-    fix.is_to_blame = !only_adds_nodes && adds_rejection(*fix.response->plan, review, without);
+    fix.is_to_blame =
+        !only_reveals(fix.proposal) && adds_rejection(*fix.response->plan, review, without);
     if (review.level >= Level::Unsafe || !fix.flaw.empty()) fix.level = review.level;
     return fix;
   }
@@ -283,3 +289,4 @@ std::optional<TriedFix> prerequisite_of(const Query& stage, const Planner& plann
 }
 
 }  // namespace ballast::engine
+

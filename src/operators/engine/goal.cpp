@@ -635,3 +635,4 @@ GoalAnswer confirm_goal(const Goal& goal, const GoalSpace& space, const plan::Pl
 }
 
 }  // namespace ballast::operators
+

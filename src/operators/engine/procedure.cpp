@@ -56,6 +56,8 @@ void record_manifests(const Query& query, Response& stage) {
 
 std::size_t work_of(const Response& trial) {
   const plan::Plan& plan = trial.plan.value();
+  // A step that copies data also needs a forecast of where the data goes.
+  constexpr std::size_t kWorkOfCopy = 10;
   const auto copies = std::ranges::count_if(
       plan.steps, [](const plan::Step& step) { return step.cost.bytes.value_or(0) > 0; });
   // To write a state and to read it again costs about as much as two plans.

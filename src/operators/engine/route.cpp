@@ -236,11 +236,11 @@ class RouteSearch {
     Response& response = *stage.response;
     if (!is_acceptable(division, response.plan.value())) return std::nullopt;
 
-    Node child{node.done | next, query_of(division, node, next), node.legs};
+    Node child{node.done | next, query_of(division, node, next).with_fix(stage.proposal), node.legs};
     if (response.state) {
       // The search seldom returns to a state, and each one takes as much memory as the inputs.
       std::ranges::for_each(node.query.inputs.kube, &operators::Source::release_documents);
-      child.query = child.query.with_fix(stage.proposal).after(response);
+      child.query = child.query.after(response);
       response.state.reset();
     }
     if (child.done != division.all()) reached_.insert(child.done);
@@ -268,6 +268,22 @@ class RouteSearch {
     legs.push_back(
         leg_of({}, follow_up.text, {follow_up, std::make_shared<Response>(std::move(*answer))}));
     return true;
+  }
+
+  /// Stages can reach a state that is too tight for further changes, which is often why the edit
+  /// was rejected. A route without a failed check has enough margin, and spares these plans.
+  [[nodiscard]] bool blocks_later_edit(const Node& end) const {
+    const StageEdit later{.sets = rejected_.edit.later_edit};
+    const report::Level level = std::ranges::max(mapped(end.legs, &RouteLeg::level));
+    if (later.sets.empty() || level < report::Level::Caution) return false;
+
+    const auto rejects_it = [&](const Query& state) {
+      const Answer answer = planner_(state.with_edit(later).as_trial());
+      return answer && report::is_rejected(answer->plan.value());
+    };
+    const Answer last = planner_(end.query.as_trial(true));
+    return last && last->state && rejects_it(end.query.after(*last)) &&
+           !rejects_it(start_.without_edit());
   }
 
   static Query query_of(const Division& division, const Node& node, PartSet next) {
@@ -311,7 +327,7 @@ class RouteSearch {
 
   std::optional<FoundRoute> finished(const Division& division, const Node& end) {
     // An edit can have no parts, if the cluster is blocked without it.
-    if (end.legs.empty()) return std::nullopt;
+    if (end.legs.empty() || blocks_later_edit(end)) return std::nullopt;
 
     FoundRoute route{end.legs, division.ends};
     if (route.ends.empty()) route.ends = other_values(route.legs.back().stage->edit);
@@ -419,3 +435,4 @@ std::vector<PlannedStage> add_route(const Query& query, const Planner& planner, 
 }
 
 }  // namespace ballast::engine
+

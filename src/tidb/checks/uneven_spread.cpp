@@ -81,3 +81,4 @@ void check_spread_after_scale_in(const Input& input, std::span<const Line> lines
 }
 
 }  // namespace ballast::tidb
+

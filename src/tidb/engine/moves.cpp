@@ -365,3 +365,4 @@ std::vector<engine::Proposal> moves_for(const Loaded& loaded, const Input& input
 }
 
 }  // namespace ballast::tidb
+

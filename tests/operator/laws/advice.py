@@ -21,9 +21,11 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
 import harness
 from laws.clusters import COUNT_PATH, SIZE_PATH, Edit
 from laws.faults import FAULTS
-from laws.trials import LEVELS, NO_EDIT, PASS, STOP, Case, Question, build, plan
+from laws.trials import LEVELS, NO_EDIT, PASS, REVIEW, STOP, Case, Question, build, plan
 
 EDITS_OF_A_CLUSTER = 5
+# No advice can return the margin that these edits give up, so after them a later change may need review. It must still be accepted.
+GIVE_UP_CAPACITY = {"scale-in", "deep-scale-in", "fewer-logs", "smaller-disks", "pin-to-zone", "much-cpu"}
 LATER_CHANGES = {
     "fdb": {"restart": ["processes.general.customParameters[{parameters}]=knob_max_trace_lines=3000000"], "upgrade": ["version={}"]},
     "tidb": {"restart": ["annotations.restarted=yes"], "upgrade": ["version={}"]},
@@ -118,12 +120,14 @@ class Follower:
         if (rest := case.ask(NO_EDIT, state)).level == STOP and case.ask(NO_EDIT, self.start).level < STOP:
             raise BrokenError(f"without an edit, its end is {rest}")
 
+        if case.db == "fdb" and GIVE_UP_CAPACITY & {edit.name for edit in self.edits}:
+            announced = REVIEW
         accepted = [edit for edit in self.edits if case.ask(plan(edit), self.start).level < STOP]
         befores = [(self.start, False), *((case.state(plan(edit), self.start), "version" in edit.values) for edit in accepted)]
         for change in LATER_CHANGES[case.db]:
             level, answer = self.level_of(change, state, True)
             if level > announced and all(level > self.level_of(change, *before)[0] for before in befores):
-                raise BrokenError(f"afterwards, a {change} is {answer}")
+                raise BrokenError(f"afterwards, the {change} is {answer}")
 
     def follow_route(self, route):
         stages = [sets("stage", stage.get("set", []), stage.get("peer_set", [])) for stage in route["stages"]]
@@ -192,7 +196,8 @@ class Follower:
                 counts[follow()] += 1
             except BrokenError as error:
                 counts["broken"] += 1
-                print(f"BROKEN {self.case.key}: {self.question.name}: {self.answer}\n  advice: {text}\n  {error}\n  {shlex.join(self.answer.command)}", flush=True)
+                print(f"BROKEN {self.case.key}: {self.question.name}: {self.answer}\n  advice: {text}\n  {error}")
+                print("  " + shlex.join(self.answer.command), flush=True)
 
 
 def rejected_edits(case):
