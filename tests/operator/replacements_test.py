@@ -5,6 +5,7 @@
 import json
 import pathlib
 import random
+import shlex
 import subprocess
 import sys
 
@@ -157,13 +158,17 @@ class Replacements(Clusters):
         cluster.set_ready(STORE, True, 5)
         expect(5)
 
-    def run_commands(self, text, state, listed):
+    cluster_id = 7412345678901234567
+
+    def run_commands(self, text, state, listed, owner=STORE):
         """Runs shell text against a PD whose store 2 has this state. Returns the exit status and the deletions."""
         directory = self.new_directory()
         stores = [{"store": {"id": number, "address": f"{STORE}.peer:20160", "state_name": "Up"}} for number in listed]
         (directory / "pd-ctl").write_text(f"""#!/bin/sh
 case "$3 ${{4-}}" in
-  'store 2') echo '{json.dumps({"store": {"state_name": state}, "status": {}})}' ;;
+  'store 2') echo '{json.dumps({"store": {"state_name": state, "address": f"{owner}.peer:20160"}, "status": {}})}' ;;
+  'store delete') echo "$*" >>{directory}/removed ;;
+  'member ') echo '{json.dumps({"header": {"cluster_id": self.cluster_id}})}' ;;
   'store ') echo '{json.dumps({"stores": stores})}' ;;
 esac
 """)
@@ -181,6 +186,7 @@ esac
         environment = harness.environment()
         environment["PATH"] = f"{directory}:{environment['PATH']}"
         done = subprocess.run(["sh", directory / "script", "--timeout=0"], env=environment, capture_output=True, check=False)
+        self.has_removed_store = (directory / "removed").exists()
         return done.returncode, (directory / "deleted").read_text()
 
     def test_no_volume_is_deleted_before_its_store_is_tombstone(self):
@@ -194,6 +200,31 @@ esac
             self.assertEqual(self.run_commands(pasted, state, listed)[1], "")
         for text in (script, pasted):
             self.assertIn(f"delete pvc tikv-{STORE}", self.run_commands(text, "Tombstone", [])[1])
+
+    def test_no_store_of_another_cluster_is_deleted(self):
+        cluster = build(Shape("tidb", domain="zone", voters=1, hosts=9))
+        files = cluster.files()
+        files["member"]["header"] = {"cluster_id": self.cluster_id}
+        inputs = self.new_directory()
+        for name, document in files.items():
+            (inputs / f"{name}.json").write_text(json.dumps(document))
+        words = ["drain", inputs, "--permanent", "--node", cluster.host_of[STORE]]
+        pasted = "\n".join(command["text"] for step in harness.plan("htidb", *words)["steps"] for command in step.get("commands", []))
+        planned = self.cluster_id
+        for owner, cluster_id, is_removed in ((STORE, planned, True), ("other-tikv-1", planned, False), (STORE, planned // 2, False)):
+            self.cluster_id = cluster_id
+            for text in (harness.run("htidb", *words, "--format=shell").stdout, pasted):
+                self.run_commands(text, "Up", [2], owner)
+                self.assertEqual(self.has_removed_store, is_removed, (owner, self.cluster_id))
+
+    def test_a_second_run_does_not_scale_out_again(self):
+        cluster, node = self.cluster(data_pods=3)
+        steps = harness.plan("htidb", "drain", self.write(cluster), "--permanent", "--node", node)["steps"]
+        gates = next(step["done_when"] for step in steps if step["action"] == "scale-out" and step["reason"]["code"] == "SPARE_REPLICA")
+        for claims, status in ((cluster.of_kind("PersistentVolumeClaim"), 1), ([], 0)):
+            kubectl = f"kubectl() {{ case $* in *pvc*) echo {shlex.quote(json.dumps({'items': claims}))} ;; *) return 1 ;; esac; }}"
+            script = "\n".join([kubectl, " && ".join(f"{{ {gate['command']}; }}" for gate in gates)])
+            self.assertEqual(subprocess.run(["sh", "-c", script], capture_output=True, check=False).returncode, status)
 
     def test_every_format_has_the_commands(self):
         cluster, node = self.cluster()

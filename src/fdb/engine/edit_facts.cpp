@@ -93,7 +93,8 @@ engine::EditFacts edit_facts(const LoadedCluster& cluster, std::span<const Simul
                     "sidecarContainer.enableTls", "trustedCAs"};
   // Even a patch release replaces the log pods.
   const Version& version = loaded.desired.version;
-  facts.later_edit = {"version=" + to_string(Version{version.major, version.minor, version.patch + 1})};
+  facts.later_edit = {"version=" +
+                      to_string(Version{version.major, version.minor, version.patch + 1})};
   return facts;
 }
 

@@ -289,4 +289,3 @@ std::optional<TriedFix> prerequisite_of(const Query& stage, const Planner& plann
 }
 
 }  // namespace ballast::engine
-

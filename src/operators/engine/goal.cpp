@@ -635,4 +635,3 @@ GoalAnswer confirm_goal(const Goal& goal, const GoalSpace& space, const plan::Pl
 }
 
 }  // namespace ballast::operators
-

@@ -236,7 +236,8 @@ class RouteSearch {
     Response& response = *stage.response;
     if (!is_acceptable(division, response.plan.value())) return std::nullopt;
 
-    Node child{node.done | next, query_of(division, node, next).with_fix(stage.proposal), node.legs};
+    Node child{node.done | next, query_of(division, node, next).with_fix(stage.proposal),
+               node.legs};
     if (response.state) {
       // The search seldom returns to a state, and each one takes as much memory as the inputs.
       std::ranges::for_each(node.query.inputs.kube, &operators::Source::release_documents);
@@ -435,4 +436,3 @@ std::vector<PlannedStage> add_route(const Query& query, const Planner& planner, 
 }
 
 }  // namespace ballast::engine
-

@@ -179,8 +179,9 @@ class SharedKinds {
                        listed(mapped(unlisted, std::identity()), 3))});
     find_unplaced_pods();
     for (const auto& [node, pods] : unready) {
-      add(Kind::NodeNotReady, {fmt::format("node {} of {} is not Ready", node, listed(pods, 3)),
-                               pods, "repair or delete the node"});
+      add(Kind::NodeNotReady,
+          {fmt::format("node {} of {} is not Ready", node, listed(pods, 3)), pods,
+           "repair the node, or replace its pods with drain --permanent"});
     }
   }
 

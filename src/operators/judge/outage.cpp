@@ -136,7 +136,7 @@ void OutageJudge::check_successors(const NameSet& nodes) {
 Obstacle OutageJudge::node_obstacle(const NameSet& nodes) const {
   if (!common_nodes(nodes, unready_).empty())
     return block_with_fix("B-NODE", "a node that is not Ready cannot be drained",
-                          "repair or delete the node");
+                          "repair the node, or replace its pods with drain --permanent");
   if (common_nodes(nodes, control_plane_).empty()) return std::nullopt;
   const auto loss = kube::control_plane_loss(pool_.objects.nodes, nodes);
   return loss ? Obstacle(block_with_fix("B-NODE", loss->text, loss->fix)) : std::nullopt;

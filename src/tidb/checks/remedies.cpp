@@ -332,7 +332,8 @@ Price price_of_fewer(const Input& input, const SetSpec& spec, std::int64_t n) {
 void fewer_pods(Candidates& into, const BlockedSet& at) {
   const SetSpec& spec = *at.spec;
   const std::int64_t least = std::max<std::int64_t>(1, at.live == nullptr ? 1 : at.live->replicas);
-  for (std::int64_t n = spec.replicas - 1; n >= least && n > spec.replicas - kMostDroppedPods; --n) {
+  for (std::int64_t n = spec.replicas - 1; n >= least && n > spec.replicas - kMostDroppedPods;
+       --n) {
     const auto apply = at.edit([n](SetSpec& set) { set.replicas = n; });
     if (!block_after(at.input, apply).empty()) continue;
     into.add_edit(fmt::format("use {} of {}, which {}", counted(n, "replica"), spec.statefulset,
@@ -556,4 +557,3 @@ void capacity_remedies(Candidates& into, const Input& input, const Line& block) 
 }
 
 }  // namespace ballast::tidb
-

@@ -61,7 +61,8 @@ void tiflash_remedies(Candidates& into, const Input& input, const Line& block) {
       fmt::format("first run ALTER TABLE ... SET TIFLASH REPLICA {} for each table that has more "
                   "replicas. This command prints the statements",
                   left),
-      {Loss::Effort, left == 0 ? "their queries read from TiKV" : "they have fewer replicas"},
+      {Loss::Effort, left == 0 ? "their queries read from TiKV"
+                               : "those tables keep " + counted(left, "replica")},
       {statements_command(input, left, has_labels)},
       [left](Input& changed) { limit_table_replicas(left, changed); });
 

@@ -81,4 +81,3 @@ void check_spread_after_scale_in(const Input& input, std::span<const Line> lines
 }
 
 }  // namespace ballast::tidb
-

@@ -101,11 +101,18 @@ class GateWriter {
   static bool has_drawn_name(const std::string& name) { return name.ends_with('?'); }
 
   [[nodiscard]] Gates is_done_by_hand(const Line& step) const {
-    Gates gates = hand_step(input_, earlier_, step).done_when;
+    HandStep hand = hand_step(input_, earlier_, step);
+    Gates gates = std::move(hand.done_when);
     if (step.action == Action::UpdateTemplate && (step.phase > 0 || !step.changes.empty()))
       append_all(gates, template_changed(step));
     if (!gates.empty() || !is_scaling(step)) return gates;
-    return step.action == Action::ScaleOut ? is_well(step) : is_gone_from(step);
+
+    gates = step.action == Action::ScaleOut ? is_well(step) : is_gone_from(step);
+    if (const auto& needless = hand.needless_when) {
+      for (plan::Gate& gate : gates)
+        gate.command = fmt::format("{{ {}; }} || {{ {}; }}", needless->command, gate.command);
+    }
+    return gates;
   }
 
   /// Its real name may end in a digest of its content.

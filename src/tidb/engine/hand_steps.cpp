@@ -9,6 +9,7 @@
 
 #include "core/collect.hpp"
 #include "core/find.hpp"
+#include "core/numbers.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
 #include "kube/object.hpp"
@@ -68,6 +69,10 @@ class HandStepWriter {
   /// Waits for the gates, and then runs the command only if they still hold.
   void run_when(const std::vector<plan::Gate>& gates, const std::string& command) {
     for (const plan::Gate& gate : gates) await(gate);
+    run_if(gates, command);
+  }
+
+  void run_if(const std::vector<plan::Gate>& gates, const std::string& command) {
     run(joined(gates, " && ", &plan::Gate::command) + " && " + command);
   }
 
@@ -78,6 +83,12 @@ class HandStepWriter {
         input_,
         fmt::format(R"(patch tc {} --type merge -p '{{"spec":{{"{}":{{"replicas":{}}}}}}}')",
                     shell_word(owner), name_of(component_), replicas)));
+
+    const auto is_replaced = [&](const LivePod& pod) {
+      return input_.options.by_hand.value().pods.contains(pod.name);
+    };
+    const std::vector<LivePod> old = filtered(set_.pods, is_replaced);
+    if (step_.action == Action::ScaleOut && !old.empty()) result_.needless_when = volumes_gone(old);
   }
 
   /// A StatefulSet keeps its PVC templates until it is recreated.
@@ -125,15 +136,12 @@ class HandStepWriter {
                                is_on_lost_node() ? "--force" : "--wait=false"));
   }
 
-  /// `left` shows that neither the old nor a new server of this pod is a part of the database.
-  void delete_volumes(std::vector<plan::Gate> left) {
-    const auto claims =
-        mapped(old_->claim_templates.value_or(set_.spec.claim_templates),
-               [&](const std::string& name) { return claim_name(name, old_->name); });
-    run_when(left, kubectl(input_, fmt::format("delete pvc {} --ignore-not-found --wait=false && ",
-                                               joined(claims, " ", shell_word))) +
-                       pod_deletion());
+  [[nodiscard]] std::vector<std::string> claims_of(const LivePod& pod) const {
+    return mapped(pod.claim_templates.value_or(set_.spec.claim_templates),
+                  [&](const std::string& name) { return claim_name(name, pod.name); });
+  }
 
+  [[nodiscard]] plan::Gate volumes_gone(const std::vector<LivePod>& pods) const {
     // A new PVC has the name of the old one.
     const auto is_old = [&](const std::string& name) {
       const Claim* claim = find_by(input_.live.claims, name, &Claim::name);
@@ -141,9 +149,20 @@ class HandStepWriter {
       return fmt::format("(.name == {} and .creationTimestamp <= {})", jq_text(name),
                          jq_text(kube::format_time(input_.options.now)));
     };
-    result_.done_when.push_back(json_gate(
-        fmt::format("the old PVCs of {} are gone", old_->name), kubectl(input_, "get pvc -o json"),
-        fmt::format("any(.items[].metadata; {}) | not", joined(claims, " or ", is_old))));
+    std::vector<std::string> claims;
+    for (const LivePod& pod : pods) append_all(claims, claims_of(pod));
+    return json_gate(
+        fmt::format("the old PVCs of {} are gone", listed(mapped(pods, &LivePod::name))),
+        kubectl(input_, "get pvc -o json"),
+        fmt::format("any(.items[].metadata; {}) | not", joined(claims, " or ", is_old)));
+  }
+
+  /// `left` shows that neither the old nor a new server of this pod is a part of the database.
+  void delete_volumes(const std::vector<plan::Gate>& left) {
+    run_when(left, kubectl(input_, fmt::format("delete pvc {} --ignore-not-found --wait=false && ",
+                                               joined(claims_of(*old_), " ", shell_word))) +
+                       pod_deletion());
+    result_.done_when.push_back(volumes_gone({*old_}));
   }
 
   [[nodiscard]] const Store* old_store() const {
@@ -164,6 +183,19 @@ class HandStepWriter {
     return gates;
   }
 
+  /// Every cluster has a store 1, and a port forward can lead to the wrong cluster.
+  [[nodiscard]] std::vector<plan::Gate> is_planned_store(const Store& store) const {
+    std::vector<plan::Gate> gates;
+    if (const auto id = parse_number<std::uint64_t>(input_.live.cluster_id))
+      gates.push_back(json_gate("PD has the ID of the planned cluster", pdctl(input_, "member"),
+                                fmt::format(".header.cluster_id == {}", *id)));
+    gates.push_back(
+        json_gate(fmt::format("store {} belongs to {}", store.id, old_->name),
+                  pdctl(input_, fmt::format("store {}", store.id)),
+                  fmt::format(".store.address | startswith({})", jq_text(old_->name + "."))));
+    return gates;
+  }
+
   void remove_store() {
     const Store* store = old_store();
     if (store == nullptr || store->state == StoreState::Tombstone)
@@ -172,13 +204,14 @@ class HandStepWriter {
     const bool leads = row_of(component_).holds_regions() && old_->ready;
     const bool evicts = leads && store->state == StoreState::Up;
     if (evicts) {
-      run(pdctl(input_, fmt::format("scheduler add evict-leader-scheduler {}", store->id)));
+      run_if(is_planned_store(*store),
+             pdctl(input_, fmt::format("scheduler add evict-leader-scheduler {}", store->id)));
       await(json_gate(old_->name + " leads no Region",
                       pdctl(input_, fmt::format("store {}", store->id)),
                       ".store != null and (.status.leader_count // 0) == 0"));
     }
     if (store->state != StoreState::Offline)
-      run(pdctl(input_, fmt::format("store delete {}", store->id)));
+      run_if(is_planned_store(*store), pdctl(input_, fmt::format("store delete {}", store->id)));
     // PD gives no leaders to an Offline store, so the eviction can end before the long wait.
     if (evicts || (!store->tiflash && is_evicted(input_.live, *store)))
       run(pdctl(input_, fmt::format("scheduler remove evict-leader-scheduler-{}", store->id)));

@@ -5,6 +5,7 @@
 // destroys something first tests all that it waits for, and none can reach the new pod's data.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -16,6 +17,8 @@ namespace ballast::tidb {
 struct HandStep {
   std::vector<plan::Command> commands;
   std::vector<plan::Gate> done_when;  ///< empty if those of the operator's own step apply
+  /// The step is also done if this holds, because a later one undoes it.
+  std::optional<plan::Gate> needless_when{};
 };
 
 /// `earlier` are the lines before the step, which must have Line::is_by_hand.

@@ -365,4 +365,3 @@ std::vector<engine::Proposal> moves_for(const Loaded& loaded, const Input& input
 }
 
 }  // namespace ballast::tidb
-

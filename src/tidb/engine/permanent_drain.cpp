@@ -230,6 +230,19 @@ void note_new_pods(const Input& input, plan::Plan& plan) {
   }
 }
 
+/// The steps are for the pods that exist, so a failover pod outdates them.
+void note_due_failover(Input input, plan::Plan& plan) {
+  input.options.by_hand.reset();
+  const auto is_mark = [](const Line& line) { return line.action == Action::FailoverMark; };
+  const auto failed = filtered(plan_steps(input).steps, is_mark, &Line::object);
+  if (failed.empty() || plan.steps.empty()) return;
+  plan.notes.push_back(
+      {"N-FAILOVER-DUE",
+       fmt::format("the operator is about to start a failover for {}. If it adds a pod before you "
+                   "begin, plan again",
+                   listed(failed))});
+}
+
 /// The other pods leave by an ordinary eviction, which is judged in the state after the steps.
 void judge_last_eviction(const LoadedCluster& cluster, const std::vector<std::string>& nodes,
                          engine::Response& response) {
@@ -268,15 +281,21 @@ void add_ending(const LoadedCluster& cluster, const Input& input, engine::Respon
       commands.push_back("kubectl delete node " + shell_word(name));
     }
   }
+  const bool has_dead_node = !commands.empty();
   plan::Plan& plan = response.plan.value();
   if (!alive.empty() && plan.blocked.empty()) {
     commands.push_back(fmt::format("kubectl drain {} --ignore-daemonsets --delete-emptydir-data",
                                    joined(alive, " ", shell_word)));
     if (response.state) judge_last_eviction(cluster, alive, response);
   }
-  if (!commands.empty() && plan.blocked.empty())
-    plan.notes.push_back({"drain-end", fmt::format("finally, to move the other pods,{}{}",
-                                                   kCommandMark, join(commands, "; "))});
+  if (commands.empty() || !plan.blocked.empty()) return;
+  if (has_dead_node)
+    plan.notes.push_back(
+        {"N-POWER-OFF", "power off the failed node first, because its pods are deleted by force"});
+  plan.notes.push_back(
+      {"drain-end",
+       fmt::format("finally, to {},{}{}", alive.empty() ? "remove the node" : "move the other pods",
+                   kCommandMark, join(commands, "; "))});
 }
 
 std::string drain_headline(const Input& input, const DrainScope& scope, const plan::Plan& plan) {
@@ -325,6 +344,7 @@ engine::Answer drain_permanently(const LoadedCluster& cluster, Input input,
   plan.headline = drain_headline(input, scope, plan);
   if (!input.options.allow_unsafe) block_lasting_harm(plan);
   note_new_pods(input, plan);
+  if (!request.is_trial) note_due_failover(input, plan);
   add_ending(cluster, input, *answer);
   answer->edit.proposals = drain_fixes(input, std::move(answer->edit.proposals));
   // Only the summary has the commands.

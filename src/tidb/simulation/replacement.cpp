@@ -200,7 +200,8 @@ class HandReplacer : public VolumeReplacer {
 
   bool renew_pod(LiveSet& live, const std::string& name) {
     const std::int64_t ordinal = pod_named(live, name).ordinal;
-    if (component_ == Component::Tiflash && spares_of(live) == 0) {
+    if (component_ == Component::Tiflash && spares_of(live) == 0 &&
+        pd_scheduling_of(live_).rules.empty()) {
       journal_.warn("W-TIFLASH-REPLICAS-NOT-CHECKED", "tiflash",
                     "if a table has a replica on every TiFlash store, the old store never becomes "
                     "Tombstone. Give PD's placement rules, so that the plan can scale out first");
@@ -353,7 +354,8 @@ bool require_quorum(Simulation& simulation) {
              {Component::Pd, ""},
              {"B-PD-NO-QUORUM",
               fmt::format("more than half of {} PD members must be healthy", pd.voters),
-              fmt::format("{} {} not", listed(pd.down), of_count(pd.down.size(), "is", "are"))});
+              fmt::format("{} {} not healthy", listed(pd.down),
+                          of_count(pd.down.size(), "is", "are"))});
 }
 
 void cordon_nodes(const Input& input, Journal& journal) {

@@ -93,6 +93,16 @@ void add_operator_assumptions(const Input& input, Outcome& outcome) {
          "no unseen edit of a later component waits for the changes in progress"});
 }
 
+/// Whether the operator has work for a component that waits for Pump.
+bool changes_binlog_clients(const Input& input) {
+  return std::ranges::any_of(all_sets(input.desired), [&](const SetSpec& spec) {
+    if (spec.component != Component::Tidb && spec.component != Component::Ticdc) return false;
+    const LiveSet* live = input.live.find(spec.component, spec.name);
+    return live == nullptr || live->rolling() || live->replicas != spec.replicas ||
+           !restart_fields(live->spec, spec).empty();
+  });
+}
+
 /// How the operator is known to depart from the simulation for this set; empty if it does not.
 std::string_view known_difference(const Input& input, const LiveSet& live, const SetSpec& spec) {
   const std::vector<std::string> fields = restart_fields(live.spec, spec);
@@ -101,7 +111,8 @@ std::string_view known_difference(const Input& input, const LiveSet& live, const
   if (resizes && input.desired.paused)
     return "the operator deletes the StatefulSet, but not its pods, in spite of the pause";
   if (is_replacement_due(input.live, live, spec)) return "";
-  if (spec.component == Component::Pump && spec.replicas == 0 && added < 0)
+  if (spec.component == Component::Pump && spec.replicas == 0 && added < 0 &&
+      changes_binlog_clients(input))
     return "a change to TiDB or TiCDC starts while Pump still has pods";
   if (spec.component == Component::Tikv && added > 0 && (live.rolling() || !fields.empty()))
     return "the first leader eviction can start on another store, and new pods can restart "
