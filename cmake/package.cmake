@@ -44,7 +44,7 @@ set(CPACK_DEBIAN_LIBRARIES_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_LIBRARIES_PACKAGE_SHLIBDEPS OFF)
 set(CPACK_DEBIAN_LIBRARIES_DESCRIPTION "Static libraries, headers and the CMake package for programs that embed\nBallast's planners.")
 set(CPACK_DEBIAN_LIBRARIES_PACKAGE_DEPENDS "libfmt-dev, librange-v3-dev, nlohmann-json3-dev, libyaml-cpp-dev, \
-libcurl4-openssl-dev, libcli11-dev, libtomlplusplus-dev, zlib1g-dev, libsodium-dev")
+libcurl4-openssl-dev, libcli11-dev, libtomlplusplus-dev, zlib1g-dev, libsodium-dev, libutfcpp-dev")
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_DEB_COMPONENT_INSTALL ON)

@@ -194,7 +194,9 @@ int run_tool(const Invocation& invocation, Streams& streams, const Tool& tool) {
 }
 
 int run_main(int argc, char** argv, const Tool& tool) {
+  // A closed pipe and a limit on the size of files are then reported like other write errors.
   std::signal(SIGPIPE, SIG_IGN);
+  std::signal(SIGXFSZ, SIG_IGN);
   prefer_huge_pages();
   guard_inputs();
   occupy_standard_descriptors();

@@ -174,7 +174,8 @@ class YamlEmitter {
 };
 
 std::string json_number(const Tree& node) {
-  if (node.kind() == Tree::Kind::Integer) return node.text();
+  // The parser rejects a number beyond the range of a double, so that becomes a string.
+  if (node.kind() == Tree::Kind::Integer && node.as_double()) return node.text();
   const auto parsed = parse_json(node.text(), "");
   if (parsed && parsed->size() == 1) return node.text();
   const auto value = node.as_double();

@@ -61,8 +61,8 @@ constexpr const char* kOtherExamples =
 std::string footer_with(std::string_view examples) {
   return fmt::format(
       "Examples:\n{}\nArguments after -- go to hfdb or htidb unchanged. Nothing is written to the "
-      "cluster.\nExit status: 0 done, 1 error, 2 wrong usage, 3 blocked. With "
-      "--detailed-exit-code, 2 means that the plan has steps.",
+      "cluster.\nExit status: 0 go ahead, 1 error, 3 do not go ahead; see also "
+      "--detailed-exit-code.",
       examples);
 }
 

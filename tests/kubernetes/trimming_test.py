@@ -109,7 +109,8 @@ class Trimming:
             for directory in (self.saved, complete):
                 done = self.run_tool(self.tool, *words, "--current", directory, *self.status, "--json")
                 self.assertIn(done.returncode, (0, 3), done.stderr)
-                results.append({key: value for key, value in json.loads(done.stdout).items() if key not in ("fingerprint", "seal")})
+                plan = json.loads(done.stdout.replace(str(directory), "INPUTS"))  # The command of a route names them.
+                results.append({key: value for key, value in plan.items() if key not in ("fingerprint", "seal")})
             self.assertEqual(*results, words)
         return results[0]
 

@@ -18,6 +18,7 @@ from survival_test import Clusters
 
 REJECTED = ("unsafe", "blocked")
 STORE, MEMBER = "shop-tikv-1", "shop-pd-1"
+CLUSTER_ID = build(Shape("tidb")).files()["member"]["header"]["cluster_id"]
 
 
 def scaling(plan):
@@ -158,9 +159,7 @@ class Replacements(Clusters):
         cluster.set_ready(STORE, True, 5)
         expect(5)
 
-    cluster_id = 7412345678901234567
-
-    def run_commands(self, text, state, listed, owner=STORE):
+    def run_commands(self, text, state, listed, owner=STORE, cluster_id=CLUSTER_ID):
         """Runs shell text against a PD whose store 2 has this state. Returns the exit status and the deletions."""
         directory = self.new_directory()
         stores = [{"store": {"id": number, "address": f"{STORE}.peer:20160", "state_name": "Up"}} for number in listed]
@@ -168,7 +167,7 @@ class Replacements(Clusters):
 case "$3 ${{4-}}" in
   'store 2') echo '{json.dumps({"store": {"state_name": state, "address": f"{owner}.peer:20160"}, "status": {}})}' ;;
   'store delete') echo "$*" >>{directory}/removed ;;
-  'member ') echo '{json.dumps({"header": {"cluster_id": self.cluster_id}})}' ;;
+  'member ') echo '{json.dumps({"header": {"cluster_id": cluster_id}})}' ;;
   'store ') echo '{json.dumps({"stores": stores})}' ;;
 esac
 """)
@@ -203,19 +202,12 @@ esac
 
     def test_no_store_of_another_cluster_is_deleted(self):
         cluster = build(Shape("tidb", domain="zone", voters=1, hosts=9))
-        files = cluster.files()
-        files["member"]["header"] = {"cluster_id": self.cluster_id}
-        inputs = self.new_directory()
-        for name, document in files.items():
-            (inputs / f"{name}.json").write_text(json.dumps(document))
-        words = ["drain", inputs, "--permanent", "--node", cluster.host_of[STORE]]
+        words = ["drain", self.write(cluster), "--permanent", "--node", cluster.host_of[STORE]]
         pasted = "\n".join(command["text"] for step in harness.plan("htidb", *words)["steps"] for command in step.get("commands", []))
-        planned = self.cluster_id
-        for owner, cluster_id, is_removed in ((STORE, planned, True), ("other-tikv-1", planned, False), (STORE, planned // 2, False)):
-            self.cluster_id = cluster_id
+        for owner, cluster_id, is_removed in ((STORE, CLUSTER_ID, True), ("other-tikv-1", CLUSTER_ID, False), (STORE, CLUSTER_ID // 2, False)):
             for text in (harness.run("htidb", *words, "--format=shell").stdout, pasted):
-                self.run_commands(text, "Up", [2], owner)
-                self.assertEqual(self.has_removed_store, is_removed, (owner, self.cluster_id))
+                self.run_commands(text, "Up", [2], owner, cluster_id)
+                self.assertEqual(self.has_removed_store, is_removed, (owner, cluster_id))
 
     def test_a_second_run_does_not_scale_out_again(self):
         cluster, node = self.cluster(data_pods=3)

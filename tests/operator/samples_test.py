@@ -153,10 +153,11 @@ class Billing(Faults, unittest.TestCase):
                 node["metadata"]["labels"]["topology.kubernetes.io/zone"] = "east"
         self.assertEqual(self.ask("plan", "--set=tikv.replicas=5")["fault_domains"]["before"], {"unit": "PD zone", "survives_zone_loss": False})
 
-    def test_unsafe_fix_says_so_and_comes_later(self):
+    def test_a_fix_grows_until_it_is_accepted_and_announces_its_review(self):
+        self.assertEqual(self.verdict("plan", "--set=tikv.replicas=2", "--set=+more.tikv.replicas=1"), "unsafe")
         fixes = [one for one in self.ask("plan", "--set=tikv.replicas=2")["blocked"][0]["remedies"] if one.get("set")]
-        self.assertEqual([(self.verdict("plan", "--set=tikv.replicas=2", "--set", *one["set"]), "not safe" in one["text"]) for one in fixes],
-                         [("safe", False), ("unsafe", True)])
+        self.assertEqual([(self.verdict("plan", "--set=tikv.replicas=2", "--set", *one["set"]), "needs review" in one["text"]) for one in fixes],
+                         [("caution", True), ("safe", False)])
 
     def test_no_budget_is_printed_while_a_store_is_down(self):
         self.replace("pd.json", '"Up"', '"Down"')

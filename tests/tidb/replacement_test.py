@@ -141,7 +141,7 @@ class Replacement(unittest.TestCase):
     def test_too_few_stores(self):
         found = plan(GROW, "--set=tikv.spareVolReplaceReplicas=0", **site(zoned("abc")))
         self.assertIn("B-NO-SPARE", codes(found))
-        self.assertIn("tikv.spareVolReplaceReplicas=1", json.dumps(found["blocked"]))
+        self.assertIn("tikv.spareVolReplaceReplicas=3", json.dumps(found["blocked"]))
 
     def test_a_failed_store(self):
         self.assertIn("B-REPLACEMENT-WAITS", codes(plan(GROW, **site([*zoned("abc"), store(3, "a", state="Down")]))))

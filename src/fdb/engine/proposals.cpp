@@ -87,8 +87,9 @@ void propose_halls(const Loaded& loaded, const World* world, Proposals& proposal
 
   const std::string unit = world != nullptr && spec.data_hall.empty() ? fault_unit(*world) : "";
   const bool is_by_zone = unit == report::kAvailabilityZone;
-  engine::Proposal proposal =
-      unit == "host" || is_by_zone ? nodes_for_halls(*world) : engine::Proposal();
+  engine::Proposal proposal = world != nullptr && (unit == "host" || is_by_zone)
+                                  ? nodes_for_halls(*world)
+                                  : engine::Proposal();
   const auto missing = static_cast<int>(proposal.new_nodes.count);
   const bool lacks_halls =
       spec.parameter(ProcessClass::Storage, "locality_data_hall", spec.data_hall).empty();

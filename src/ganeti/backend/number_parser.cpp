@@ -24,9 +24,7 @@ bool is_name_char(char c) {
          static_cast<unsigned char>(c) >= 0x80;
 }
 /// Characters that make one operator together with a minus sign.
-bool is_symbol(char c) {
-  return std::string_view("!@#$%&*+./<=>?\\^|:-~").find(c) != std::string_view::npos;
-}
+bool is_symbol(char c) { return std::string_view("!@#$%&*+./<=>?\\^|:-~").contains(c); }
 
 bool is_space(char32_t code) {
   return code == ' ' || (code >= '\t' && code <= '\r') || code == 0xA0 || code == 0x1680 ||

@@ -146,7 +146,7 @@ void look_past_blocks(const InputSet& inputs, Request request, const Simulator& 
   for (int passed = 0; passed < kMostBlocks; ++passed) {
     Answer continued = simulate(inputs, request);
     if (!continued || !continued->plan) break;
-    add_fixes({inputs, request}, planner, *continued);
+    add_fixes({inputs, request}, planner, *continued, FixList::WithHarmful);
     add_later_dangers(*continued->plan, plan);
     if (passed == 0) add_later_blocks(*continued->plan, plan);
 

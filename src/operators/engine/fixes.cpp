@@ -71,29 +71,27 @@ bool only_reveals(const Proposal& proposal) {
          (proposal.new_nodes.count > 0 || proposal.loss == plan::Loss::None);
 }
 
-/// Whether the plan with a fix has a danger or a block that the plan without it lacks. A problem
-/// that the cluster already has explains any further block.
+bool is_inherited(const report::Check& check) { return check.is_preexisting || check.is_worsened; }
+
+/// Whether the plan with a fix has a danger or a block that the plan without it lacks.
 bool adds_rejection(const plan::Plan& fixed, const report::Review& with_fix,
                     const report::Review& without) {
   const auto is_known = [&](std::string_view cause) {
     return contains(without.by_cause, cause, &report::Check::cause);
-  };
-  const auto is_inherited = [](const report::Check& check) {
-    return check.is_preexisting || check.is_worsened;
   };
   const auto is_new_danger = [&](const report::Check& check) {
     return report::check_level(check) == Level::Unsafe && !is_inherited(check) &&
            !is_known(check.cause);
   };
   return std::ranges::any_of(with_fix.by_cause, is_new_danger) ||
-         (!std::ranges::all_of(fixed.blocked, is_known, &plan::Blocked::code) &&
-          std::ranges::none_of(without.by_cause, is_inherited));
+         !std::ranges::all_of(fixed.blocked, is_known, &plan::Blocked::code);
 }
 
 struct FixSearch {
   const Planner& planner;
   std::function<bool(const Proposal&)> admits = [](const Proposal&) { return true; };
   bool wants_only_one = false;
+  FixList list = FixList::Advice;
 
   /// The fixes that are worth printing, in the order of the proposals.
   [[nodiscard]] std::vector<TriedFix> fixes(const Query& query, const plan::Blocked& block,
@@ -128,9 +126,15 @@ struct FixSearch {
       }
     }
 
+    // If a failed cluster has no edit that passes, a dangerous one can be all that is left.
+    const auto is_accepted_edit = [](const TriedFix& fix) {
+      return is_accepted(fix) && !fix.proposal.set.empty();
+    };
+    const bool needs_last_resort = std::ranges::any_of(review.by_cause, is_inherited) &&
+                                   std::ranges::none_of(tried, is_accepted_edit);
     const bool has_accepted = std::ranges::any_of(tried, is_accepted);
     return filtered(tried, [&](const TriedFix& fix) {
-      if (fix.is_to_blame) return false;
+      if (fix.is_to_blame && !needs_last_resort && list == FixList::Advice) return false;
       return is_accepted(fix) || !has_accepted ||
              (fix.level < Level::Blocked && !fix.proposal.yields_to);
     });
@@ -262,14 +266,15 @@ void prove_spread_rules(const Query& query, const Planner& planner, Response& re
 
 }  // namespace
 
-std::optional<plan::Loss> add_fixes(const Query& query, const Planner& planner,
-                                    Response& response) {
+std::optional<plan::Loss> add_fixes(const Query& query, const Planner& planner, Response& response,
+                                    FixList list) {
   const auto rank_of = [](const TriedFix& fix) {
     return std::tuple(std::max(fix.level, Level::Caution), fix.proposal.loss);
   };
   std::optional<plan::Loss> least;
   for (plan::Blocked& block : response.plan.value().blocked) {
-    std::vector<TriedFix> fixes = FixSearch{planner}.fixes(query.as_trial(), block, response);
+    std::vector<TriedFix> fixes =
+        FixSearch{.planner = planner, .list = list}.fixes(query.as_trial(), block, response);
     std::ranges::stable_sort(fixes, {}, rank_of);
     block.remedies.clear();
     for (const TriedFix& fix : fixes) {

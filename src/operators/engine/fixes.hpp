@@ -5,6 +5,7 @@
 // fixes of the block behind it.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -24,12 +25,18 @@ struct TriedFix {
   bool is_to_blame = false;
 };
 
+enum class FixList : std::uint8_t {
+  Advice,
+  WithHarmful,  ///< for a caller that wants to know what lies behind the block
+};
+
 /// Lists the fixes of each block, the accepted ones first. One that is rejected is listed only if
-/// another problem of the edit or of the cluster is the cause. A rule that spreads the pods is
-/// added to its warning only if it settles the scheduler's choice.
+/// another problem of the edit is the cause, or as the last resort for a failed cluster. A rule
+/// that spreads the pods is added to its warning only if it settles the scheduler's choice.
 ///
 /// Returns what the least harmful fix loses, among those without a flaw.
-std::optional<plan::Loss> add_fixes(const Query& query, const Planner& planner, Response& response);
+std::optional<plan::Loss> add_fixes(const Query& query, const Planner& planner, Response& response,
+                                    FixList list = FixList::Advice);
 
 /// The first fix with which the blocked stage is accepted, among those that the caller admits.
 std::optional<TriedFix> prerequisite_of(const Query& stage, const Planner& planner,

@@ -223,14 +223,11 @@ class ScriptPrinter {
     std::string text;
     for (const std::string_view tool : kTools) {
       const std::string word = std::string(tool) + " ";
+      const auto calls = [&](const std::string& command) { return command.contains(word); };
       const bool is_used = std::ranges::any_of(plan_.steps, [&](const plan::Step& step) {
-        return std::ranges::any_of(step.done_when,
-                                   [&](const plan::Gate& gate) {
-                                     return gate.command.find(word) != std::string::npos;
-                                   }) ||
-               (is_by_hand(step) && std::ranges::any_of(step.commands, [&](const auto& command) {
-                  return command.text.contains(word);
-                }));
+        return std::ranges::any_of(step.done_when, calls, &plan::Gate::command) ||
+               (is_by_hand(step) &&
+                std::ranges::any_of(step.commands, calls, &plan::Command::text));
       });
       if (is_used) text += (text.empty() ? "" : " ") + std::string(tool);
     }

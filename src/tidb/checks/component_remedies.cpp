@@ -503,8 +503,11 @@ void more_spares(Candidates& into, const BlockedSet& at) {
   if (at.spec == nullptr) return;
   const std::int64_t needed = row_of(at.component).is_store() ? at.input.max_replicas : 1;
   const std::int64_t spares = std::max(at.spec->spare_replicas, needed - at.spec->replicas) + 1;
-  into.add_edit("replace the volumes with " + counted(spares, "spare pod"), {},
-                {at.assignment("spareVolReplaceReplicas", spares)});
+  // The replicas of a store stay in its zone, so each zone can need a spare store.
+  for (std::int64_t count = spares; count < spares + needed; ++count)
+    into.add_edit("replace the volumes with " + counted(count, "spare pod"), {},
+                  {at.assignment("spareVolReplaceReplicas", count)});
+  into.join_last(static_cast<std::size_t>(needed));
 }
 
 void repair_for_replacement(Candidates& into, const BlockedSet& at) {

@@ -128,7 +128,7 @@ cli::OptionTable database_rows(Settings& s, Options& own) {
       Option{"temporary", "drain", kStateHeading, InPlan::No, cli::field::action([] {}),
        "the nodes come back, so nothing is replaced; this is the default"}.excluding({"permanent"}),
       Option{"permanent", "plan drain kubectl", cli::common(kStateHeading), InPlan::Reapplied, permanent(s),
-       "replace the members and stores of the nodes, or the PD members that cannot follow the edit"}.excluding({"goal"}),
+       "replace the nodes' members and stores, or PD's members for an edit"}.excluding({"goal"}),
   };
 }
 
