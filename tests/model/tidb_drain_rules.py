@@ -7,9 +7,9 @@ EVICTIONS = ("move-pod", "stop-pod")
 COMPONENTS = ("pd", "tikv", "tidb", "tiflash", "ticdc", "tiproxy", "pump")
 
 
-def replay_replacement(nodes, replaced, steps):
+def replay_replacement(nodes, cordoned, replaced, steps):
     """Each member and store of the nodes leaves, and each set ends with its size. No set ever lacks two pods."""
-    cordoned, removed, change = set(), set(), collections.Counter()
+    removed, change = set(), collections.Counter()
     for step in steps:
         name, group = step["subject"]["name"], step["subject"].get("group")
         if step["action"] == "cordon-node":
@@ -26,8 +26,8 @@ def replay_replacement(nodes, replaced, steps):
     return next((f"{group} ends with {count:+} pods" for group, count in change.items() if count), None)
 
 
-def replay(pods, words, plan):
-    """None, or the rule that the plan breaks. `pods` are the Pod objects of the cluster."""
+def replay(pods, words, plan, unschedulable):
+    """None, or the rule that the plan breaks. `pods` are the Pod objects of the cluster, and `unschedulable` names its cordoned nodes."""
     if plan["result"] == "blocked":
         return "a blocked drain has steps" if plan["steps"] else None
     words = [part for word in words for part in word.split("=", 1)]
@@ -36,7 +36,7 @@ def replay(pods, words, plan):
     drained = {pod["metadata"]["name"] for pod in pods if pod["spec"].get("nodeName") in nodes}
     drained = {name for name in drained if component_of[name] in COMPONENTS}
     if "--permanent" in words:
-        return replay_replacement(nodes, {name for name in drained if component_of[name] in ("pd", "tikv", "tiflash")}, plan["steps"])
+        return replay_replacement(nodes, nodes & unschedulable, {name for name in drained if component_of[name] in ("pd", "tikv", "tiflash")}, plan["steps"])
     cordoned, evicted = set(), set()
     for step in plan["steps"]:
         name = step["subject"]["name"]

@@ -298,7 +298,9 @@ def replay(inputs, plan):
     """None, or the first step that breaks a rule, with the rule."""
     if inputs.get("words", [])[:1] == ["drain"]:
         pods = [part for document in documents(inputs.get("kube", [])) for part in walk(document) if part.get("kind") == "Pod" and "spec" in part]
-        return tidb_drain_rules.replay(pods, inputs["words"], plan)
+        unschedulable = {part["metadata"]["name"] for document in documents(inputs.get("nodes", [])) for part in walk(document)
+                         if part.get("kind") == "Node" and part.get("spec", {}).get("unschedulable")}
+        return tidb_drain_rules.replay(pods, inputs["words"], plan, unschedulable)
     model = Model(inputs, plan)
     for n, step in enumerate(plan["steps"], 1):
         try:

@@ -21,6 +21,12 @@ constexpr std::size_t kMostFixes = 4;
 
 bool is_accepted(const TriedFix& fix) { return fix.response && fix.level < Level::Unsafe; }
 
+/// Such a fix uses up the free capacity of the nodes.
+bool takes_more_pods(const TriedFix& fix) {
+  const plan::Totals& totals = fix.response->plan.value().totals;
+  return !fix.proposal.set.empty() && totals.added.value_or(0) > totals.removed.value_or(0);
+}
+
 /// Commands have no effect that the engine could plan, unless the database describes it.
 bool is_advice(const Proposal& proposal) {
   if (proposal.effect.has_value() || proposal.new_nodes.count > 0) return false;
@@ -126,13 +132,14 @@ struct FixSearch {
       }
     }
 
-    // If a failed cluster has no edit that passes, a dangerous one can be all that is left.
-    const auto is_accepted_edit = [](const TriedFix& fix) {
-      return is_accepted(fix) && !fix.proposal.set.empty();
+    // If only a repair of the failed cluster would pass, a dangerous fix can be all that is left.
+    const auto is_accepted_change = [](const TriedFix& fix) {
+      return is_accepted(fix) && !fix.proposal.effect.has_value();
     };
-    const bool needs_last_resort = std::ranges::any_of(review.by_cause, is_inherited) &&
-                                   std::ranges::none_of(tried, is_accepted_edit);
     const bool has_accepted = std::ranges::any_of(tried, is_accepted);
+    const bool needs_last_resort = has_accepted &&
+                                   std::ranges::none_of(tried, is_accepted_change) &&
+                                   std::ranges::any_of(review.by_cause, is_inherited);
     return filtered(tried, [&](const TriedFix& fix) {
       if (fix.is_to_blame && !needs_last_resort && list == FixList::Advice) return false;
       return is_accepted(fix) || !has_accepted ||
@@ -275,6 +282,10 @@ std::optional<plan::Loss> add_fixes(const Query& query, const Planner& planner, 
   for (plan::Blocked& block : response.plan.value().blocked) {
     std::vector<TriedFix> fixes =
         FixSearch{.planner = planner, .list = list}.fixes(query.as_trial(), block, response);
+    std::erase_if(fixes, [&](const TriedFix& fix) {
+      return list == FixList::Advice && is_accepted(fix) && takes_more_pods(fix) &&
+             blocks_later_edit(query, query.with_fix(fix.proposal), response.edit, planner);
+    });
     std::ranges::stable_sort(fixes, {}, rank_of);
     block.remedies.clear();
     for (const TriedFix& fix : fixes) {
@@ -286,6 +297,19 @@ std::optional<plan::Loss> add_fixes(const Query& query, const Planner& planner, 
 
   prove_spread_rules(query, planner, response);
   return least;
+}
+
+bool blocks_later_edit(const Query& start, const Query& last_stage, const EditFacts& facts,
+                       const Planner& planner) {
+  if (facts.later_edit.empty() || !start.request.asks<Edit>() || start.request.saved != nullptr)
+    return false;
+  const auto rejects_it = [&](const Query& state) {
+    const Answer answer = planner(state.with_edit({.sets = facts.later_edit}).as_trial());
+    return answer && report::is_rejected(answer->plan.value());
+  };
+  const Answer last = planner(last_stage.as_trial(true));
+  return last && last->state && rejects_it(last_stage.after(*last)) &&
+         !rejects_it(start.without_edit());
 }
 
 std::optional<TriedFix> prerequisite_of(const Query& stage, const Planner& planner,

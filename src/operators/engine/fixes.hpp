@@ -38,6 +38,10 @@ enum class FixList : std::uint8_t {
 std::optional<plan::Loss> add_fixes(const Query& query, const Planner& planner, Response& response,
                                     FixList list = FixList::Advice);
 
+/// Whether EditFacts::later_edit is rejected after `last_stage`, although `start` accepts it.
+bool blocks_later_edit(const Query& start, const Query& last_stage, const EditFacts& facts,
+                       const Planner& planner);
+
 /// The first fix with which the blocked stage is accepted, among those that the caller admits.
 std::optional<TriedFix> prerequisite_of(const Query& stage, const Planner& planner,
                                         const std::function<bool(const Proposal&)>& admits);

@@ -273,18 +273,9 @@ class RouteSearch {
 
   /// Stages can reach a state that is too tight for further changes, which is often why the edit
   /// was rejected. A route without a failed check has enough margin, and spares these plans.
-  [[nodiscard]] bool blocks_later_edit(const Node& end) const {
-    const StageEdit later{.sets = rejected_.edit.later_edit};
-    const report::Level level = std::ranges::max(mapped(end.legs, &RouteLeg::level));
-    if (later.sets.empty() || level < report::Level::Caution) return false;
-
-    const auto rejects_it = [&](const Query& state) {
-      const Answer answer = planner_(state.with_edit(later).as_trial());
-      return answer && report::is_rejected(answer->plan.value());
-    };
-    const Answer last = planner_(end.query.as_trial(true));
-    return last && last->state && rejects_it(end.query.after(*last)) &&
-           !rejects_it(start_.without_edit());
+  [[nodiscard]] bool ends_too_tight(const Node& end) const {
+    return std::ranges::max(mapped(end.legs, &RouteLeg::level)) >= report::Level::Caution &&
+           blocks_later_edit(start_, end.query, rejected_.edit, planner_);
   }
 
   static Query query_of(const Division& division, const Node& node, PartSet next) {
@@ -328,7 +319,7 @@ class RouteSearch {
 
   std::optional<FoundRoute> finished(const Division& division, const Node& end) {
     // An edit can have no parts, if the cluster is blocked without it.
-    if (end.legs.empty() || blocks_later_edit(end)) return std::nullopt;
+    if (end.legs.empty() || ends_too_tight(end)) return std::nullopt;
 
     FoundRoute route{end.legs, division.ends};
     if (route.ends.empty()) route.ends = other_values(route.legs.back().stage->edit);

@@ -25,7 +25,7 @@ from laws.trials import LEVELS, NO_EDIT, PASS, REVIEW, STOP, Case, Question, bui
 
 EDITS_OF_A_CLUSTER = 5
 # No advice can return the margin that these edits give up, so after them a later change may need review. It must still be accepted.
-GIVE_UP_CAPACITY = {"scale-in", "deep-scale-in", "fewer-logs", "smaller-disks", "pin-to-zone", "much-cpu"}
+GIVE_UP_CAPACITY = {"scale-in", "deep-scale-in", "no-stores", "storage-limit", "fewer-logs", "smaller-disks", "pin-to-zone", "much-cpu"}
 LATER_CHANGES = {
     "fdb": {"restart": ["processes.general.customParameters[{parameters}]=knob_max_trace_lines=3000000"], "upgrade": ["version={}"]},
     "tidb": {"restart": ["annotations.restarted=yes"], "upgrade": ["version={}"]},
@@ -120,7 +120,7 @@ class Follower:
         if (rest := case.ask(NO_EDIT, state)).level == STOP and case.ask(NO_EDIT, self.start).level < STOP:
             raise BrokenError(f"without an edit, its end is {rest}")
 
-        if case.db == "fdb" and GIVE_UP_CAPACITY & {edit.name for edit in self.edits}:
+        if GIVE_UP_CAPACITY & {edit.name for edit in self.edits}:
             announced = REVIEW
         accepted = [edit for edit in self.edits if case.ask(plan(edit), self.start).level < STOP]
         befores = [(self.start, False), *((case.state(plan(edit), self.start), "version" in edit.values) for edit in accepted)]
