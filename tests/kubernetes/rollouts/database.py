@@ -99,7 +99,8 @@ class Database:
     def pd_routes(self, body):
         return {
             "GET v1/health": lambda: [self.member_json(name) | {"health": name in self.running} for name in self.members],
-            "GET v1/members": lambda: {"members": [self.member_json(name) for name in self.members], "leader": self.member_json(self.leader)},
+            "GET v1/members": lambda: {"header": {"cluster_id": 1}, "members": [self.member_json(name) for name in self.members],
+                                       "leader": self.member_json(self.leader)},
             "GET v1/leader": lambda: self.member_json(self.leader),
             "GET v1/cluster": lambda: {"id": 1},
             "GET v1/config": lambda: CONFIG,

@@ -150,7 +150,8 @@ class Follower:
         if "blocked_by" in fix or "; not safe: " in text:
             if answer.level < STOP and inputs == self.start:
                 raise BrokenError(f"it is announced as rejected, but is {answer}")
-            if not self.has_fault and fix.get("set") and not rejections(answer) <= rejections(self.answer):
+            known = rejections(self.answer) | {warning["code"] for warning in self.answer.document.get("warnings", [])}
+            if not self.has_fault and fix.get("set") and not rejections(answer) <= known:
                 raise BrokenError(f"it is {answer}, although neither the cluster nor the edit has that problem")
             return "announced as not enough"
         later = [sets("follow-up", shlex.split(words)[1::2]) for words in re.findall(r"; afterwards, [^(]*\((--set [^)]*)\)", text)]
