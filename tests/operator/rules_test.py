@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Runs the failing and the passing examples of every rule through the planners, and compares docs/checks.md with the registry."""
+"""Runs the failing and the passing examples of every rule through the planners, and compares docs/internals/checks.md with the registry."""
 import argparse
 import collections
 import copy
@@ -16,7 +16,7 @@ import yaml
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
 
-PAGE = harness.ROOT / "docs/checks.md"
+PAGE = harness.ROOT / "docs/internals/checks.md"
 SAMPLES = {one["kind"]: one for one in yaml.safe_load_all(pathlib.Path(__file__).with_name("rule_samples.yaml").read_text())}
 DATABASES = ("FoundationDBCluster", "TidbCluster", "TiKVGroup")
 # What a component of a TidbCluster calls the fields of a pod, and which fields of the main container it has.
@@ -161,7 +161,7 @@ def generated(page, rules):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--update", action="store_true", help="rewrite the tables of docs/checks.md")
+    parser.add_argument("--update", action="store_true", help="rewrite the tables of docs/internals/checks.md")
     parser.add_argument("names", nargs="*", metavar="RULE", help="run only the examples of these rules")
     options = harness.parse_args(parser)
     rules = [json.loads(line) for line in harness.run("list_rules").stdout.splitlines()]
@@ -175,7 +175,7 @@ def main():
     if options.update:
         PAGE.write_text(generated(PAGE.read_text(), rules))
     elif PAGE.read_text() != generated(PAGE.read_text(), rules):
-        problems.append("docs/checks.md differs from the registry; run this script with --update")
+        problems.append("docs/internals/checks.md differs from the registry; run this script with --update")
     print("\n".join(problems) or f"all examples pass (rules tested: {len(chosen)})")
     return 1 if problems else 0
 

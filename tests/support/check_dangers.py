@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Every code of the operators' planners that can be a danger or a block has a test that expects it.
 
-A code counts as tested if a golden output shows it as a danger or a block, if a test case asserts its presence, or if docs/checks.md lists it,
+A code counts as tested if a golden output shows it as a danger or a block, if a test case asserts its presence, or if docs/internals/checks.md lists it,
 because each rule's examples run as tests. If the code can also be a mere warning, the assertion must name the severity. Recordings,
 lists of known differences and assertions of absence do not count. tests/operator/dangers_test.py is the place for a missing test.
 """
@@ -66,7 +66,7 @@ def tested_codes(is_always):
     for text in assertions():
         if " not in " not in text:
             yield from (code for code in LITERAL.findall(text) if is_always.get(code) or "danger" in text.lower())
-    for codes in re.findall(r"\| danger:[^|]*\|([^|]*)", (ROOT / "docs/checks.md").read_text()):
+    for codes in re.findall(r"\| danger:[^|]*\|([^|]*)", (ROOT / "docs/internals/checks.md").read_text()):
         yield from re.findall(r"`([\w-]+)`", codes)
 
 
