@@ -479,7 +479,7 @@ class OutagePlanner {
     const Replacements& replacements = snapshot_.spec.automation.replacements;
     // The operator gives every pod emptyDir volumes for its binaries and trace logs.
     wave_.end_with_notes(
-        "then, ", true,
+        "", true,
         "wait until hfdb status finds no problem" +
             (replacements.enabled
                  ? fmt::format(". The operator replaces process groups that are down for {} min",

@@ -116,7 +116,7 @@ void WaveWriter::end_with_notes(std::string_view when, bool has_empty_dir,
            "{}to evict the pods{}", when,
            has_empty_dir ? ", which deletes the emptyDir volumes of other applications too" : ""),
        mapped(selections, [&](const auto& one) { return drain_command(one, has_empty_dir); }));
-  note("N-AFTER-DRAIN", "after the maintenance",
+  note("N-AFTER-DRAIN", "when the maintenance is done",
        mapped(selections, [](const std::string& one) { return "kubectl uncordon " + one; }));
 
   std::vector<std::string> commands;

@@ -23,6 +23,7 @@
 #include "report/pool.hpp"
 #include "report/text/procedure.hpp"
 #include "report/text/text.hpp"
+#include "report/text/user_commands.hpp"
 #include "report/text/words.hpp"
 #include "report/verdict/causes.hpp"
 #include "report/verdict/checks.hpp"
@@ -235,13 +236,15 @@ class Summariser {
     add_changes();
     add_texts(plan_.deferred, "Not in this plan");
     add_texts(plan_.later, "Later");
-    // The notes of a drain continue its commands.
-    const bool has_commands = !plan_.start_commands.empty() || has_manual_commands();
-    if (!has_commands) add_texts(plan_.assumptions, kAssumedLabel);
+    add_texts(plan_.assumptions, kAssumedLabel);
     add_warnings(plan::Severity::Note, kNoteLabel, Safety::Safe, out_.remarks);
-    add_texts(plan_.notes, kNoteLabel);
-    if (has_commands) add_texts(plan_.assumptions, kAssumedLabel);
+    const std::vector<Remark> commands = user_commands(plan_);
+    const auto stands_alone = [&](const CodedText& note) {
+      return commands.empty() || !is_among_commands(note.code);
+    };
+    add_texts(filtered(plan_.notes, stands_alone), kNoteLabel);
     add_start();
+    append_all(out_.start, commands);
     add_fullest();
     if (!has_operator(plan_.system)) shorten_names();
     return std::move(out_);
@@ -470,38 +473,6 @@ class Summariser {
     if (plan_.system == plan::System::Pool && !plan_.steps.empty())
       out_.remarks.push_back(
           {"To start", "write the script with --format shell, and see its --help."});
-    if (has_manual_commands()) add_manual_commands();
-    if (plan_.start_commands.empty()) return;
-    Remark& start = out_.start.emplace_back(Remark{"To start", "run these commands"});
-    for (const std::string& command : plan_.start_commands) start.lines.push_back({command, true});
-  }
-
-  [[nodiscard]] bool has_manual_commands() const {
-    return std::ranges::any_of(plan_.steps, [](const plan::Step& step) {
-      return is_by_hand(step) && !step.commands.empty();
-    });
-  }
-
-  void add_manual_commands() {
-    Remark& start = out_.start.emplace_back(
-        Remark{"To start", "write the script with --format shell, or run these commands in order"});
-    std::vector<std::string> conditions;
-    const auto end_wait = [&] {
-      if (!conditions.empty())
-        start.lines.push_back({"Wait until " + joined_with_and(conditions) + "."});
-      conditions.clear();
-    };
-    for (const plan::Step& step : plan_.steps) {
-      for (const plan::Command& command : step.commands) {
-        if (command.use == plan::CommandUse::Wait) append_once(conditions, command.condition);
-        if (command.use != plan::CommandUse::Hand || !is_by_hand(step)) continue;
-        end_wait();
-        start.lines.push_back({command.text, true});
-      }
-      if (step.action == "cordon-node") continue;
-      for (const plan::Gate& gate : step.done_when) append_once(conditions, gate.text);
-    }
-    end_wait();
   }
 
   void add_fullest() {

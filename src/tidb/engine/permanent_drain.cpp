@@ -293,9 +293,9 @@ void add_ending(const LoadedCluster& cluster, const Input& input, engine::Respon
     plan.notes.push_back(
         {"N-POWER-OFF", "power off the failed node first, because its pods are deleted by force"});
   plan.notes.push_back(
-      {"drain-end",
-       fmt::format("finally, to {},{}{}", alive.empty() ? "remove the node" : "move the other pods",
-                   kCommandMark, join(commands, "; "))});
+      {"drain-end", fmt::format("to {} at the end,{}{}",
+                                alive.empty() ? "remove the node" : "move the other pods",
+                                kCommandMark, join(commands, "; "))});
 }
 
 std::string drain_headline(const Input& input, const DrainScope& scope, const plan::Plan& plan) {
