@@ -20,6 +20,7 @@ struct Finding {
   std::string action{};          ///< what to do about it
   /// The same as lines for a shell, with comments; empty unless `action` starts with commands.
   std::vector<std::string> commands{};
+  bool is_repeat = false;  ///< another finding has the same cause, so a terminal omits this one
 };
 
 }  // namespace ballast

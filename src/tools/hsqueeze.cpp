@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "core/strings.hpp"
 #include "ganeti/cli/maintenance.hpp"
 #include "ganeti/driver/delivery.hpp"
 #include "ganeti/driver/execute.hpp"
@@ -13,6 +14,7 @@
 #include "ganeti/driver/option_tables.hpp"
 #include "ganeti/maintenance/squeeze.hpp"
 #include "ganeti/planning/replay.hpp"
+#include "report/verdict/verdict.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hsqueeze {
@@ -42,6 +44,14 @@ void say_plan(const Cluster& cluster, const SqueezePlan& plan, const HsqueezeSet
   const auto is_short = [](const Expansion& one) { return one.shortage.has_value(); };
   if (is_verbose && std::ranges::any_of(plan.expansions, is_short))
     output.say("Onlining all nodes will not yield enough capacity\n");
+}
+
+/// Without this warning, a plan without steps would not mention the nodes that fail N+1.
+void warn_of_n_plus_one(plan::Plan& made) {
+  const std::vector<std::string> failing = report::nodes_failing_n_plus_one(made.after);
+  if (!made.steps.empty() || failing.empty()) return;
+  made.warnings.push_back(
+      {"NOT_N_PLUS_ONE", plan::Severity::Warning, "N+1 fails on " + listed(failing), {}, {}});
 }
 
 /// What the reference has printed before it dies: an expansion is known as such before the moves
@@ -115,6 +125,7 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
       [&] {
         auto made = squeeze_plan(snapshot.cluster, snapshot.state, plan);
         made.options = shaping_options(settings);
+        warn_of_n_plus_one(made);
         return made;
       },
       output);

@@ -121,9 +121,23 @@ class Summaries(WithScratch):
                 (("hbal", "-t", data / "ganeti/office.data", "-O", "hv06", "-E", "--summary"), "exclusion tag"),
                 (("hroller", "-t", data / "ganeti/two-tiers.data", "--summary"), "[Dd]owntime"),
                 (("hcheck", "-t", data / "ganeti/two-tiers.data", "-q", "--doctor"), "gnt-instance modify"),
+                (("hcheck", "-t", data / "ganeti/two-tiers.data", "--doctor", "--summary"), "gnt-instance modify"),
+                (("hsqueeze", "-t", data / "ganeti/office.data", "--summary"), "Nothing to do|no danger"),
+                (("hsqueeze", "-t", data / "ganeti/office.data", "--summary"), "hv01, hv02 fail N.1"),
                 (("hcheck", "-t", data / "ganeti/two-tiers.data", "--what-if", "tier=mail:vg-hdd", "--summary"), "390.4 GiB")):
             with self.subTest(command):
                 self.assertEqual(1, len(re.findall(fact, prose(*command))), screen(*command))
+
+    def test_the_doctor_reports_a_failed_takeover_once(self):
+        for words in ((), ("--summary",)):
+            done = harness.run("hcheck", "-t", harness.ROOT / "data/ganeti/office.data", "--doctor", *words, status=1)
+            self.assertEqual(1, done.stdout.count("if hv01 fails"), done.stdout)
+
+    def test_the_commands_of_a_drain_are_in_order(self):
+        for tool, sample, undo in (("hfdb", "fdb/orders", "maintenance off"), ("htidb", "tidb/billing", "scheduler remove")):
+            command = (tool, "drain", harness.ROOT / "data" / sample, "--node", "node-2")
+            self.assertRegex(prose(*command), f"Before: .*kubectl cordon.* Drain: .*kubectl drain.* Afterwards: .*kubectl uncordon.*{undo}")
+            self.assertIn("`kubectl uncordon node-2`", screen(*command, "--format", "markdown", "--summary"))
 
     def test_a_block_does_not_hide_a_possible_outage(self):
         edits = ("--set", "pd.replicas=2", "--set", "tikv.requests.storage=400Gi")

@@ -26,7 +26,7 @@ import golden
 PLANNERS = ("hbal", "hroller", "hsqueeze", "hfdb", "htidb")
 FULL_FORMATS = {"text -v": ["-v"], "markdown": ["--markdown"], "html": ["--html"], "shell": ["--shell"]}
 SUMMARIES = {"text": [], "comment": ["--markdown", "--summary"]}
-OPENINGS = {"safe": "Safe", "existing-problem": "Needs review: no danger found in the change",
+OPENINGS = {"safe": "Safe", "existing-problem": ("Needs review: no danger found in the change", "Needs review. Existing problem", "Needs review, assuming"),
             "unchecked": ("No danger found", "Needs review. ", "Needs review: no danger found in the change"),
             "caution": "Needs review", "unsafe": "Not safe", "blocked": "Blocked"}
 DENSITY = "--current data/fdb/density/cluster.yaml --kube data/fdb/density/pods.json --status data/fdb/density/status.json --now 2026-11-28T12:00:00Z"

@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
-#include <range/v3/view/chunk_by.hpp>
 #include <string_view>
 
 #include "core/collect.hpp"
@@ -16,6 +15,7 @@
 #include "ganeti/backend/master.hpp"
 #include "ganeti/model/lookup.hpp"
 #include "report/document.hpp"
+#include "report/text/text.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -38,6 +38,20 @@ constexpr auto kChecks = std::to_array<DoctorCheck>({
     {"assumed values", doctor::look_at_assumed_figures},
 });
 
+/// An instance that has nowhere to run because its secondary node fails N+1 is the same problem as
+/// that failure.
+void mark_repeats(std::vector<Finding>& findings) {
+  for (Finding& stuck : findings) {
+    const Value* instance = stuck.subject.find("instance");
+    if (stuck.code != "node-not-evacuable" || instance == nullptr) continue;
+    stuck.is_repeat = std::ranges::any_of(findings, [&](const Finding& other) {
+      const Value* affected = other.subject.find("instances");
+      return other.code == "node-not-n1-happy" && affected != nullptr &&
+             contains(*affected->get<ValueList>(), *instance);
+    });
+  }
+}
+
 }  // namespace
 
 std::span<const DoctorCheck> doctor_checks() { return kChecks; }
@@ -45,6 +59,7 @@ std::span<const DoctorCheck> doctor_checks() { return kChecks; }
 std::vector<Finding> examine(const Patient& patient) {
   std::vector<Finding> findings;
   for (const DoctorCheck& check : kChecks) check.look(patient, findings);
+  mark_repeats(findings);
   return findings;
 }
 
@@ -54,15 +69,9 @@ std::vector<Finding> counted_problems(const Patient& patient, bool capacity_chec
                           doctor::list_exclusion_conflicts, doctor::look_at_rules})
     look(patient, all);
 
-  // A node that cannot be evacuated because its secondary fails N+1 is the same problem.
-  const auto repeats_n1 = [&](const Finding& stuck) {
-    return std::ranges::any_of(all, [&](const Finding& other) {
-      const Value* peer = other.subject.find("peer");
-      return peer != nullptr && *peer == *stuck.subject.find("node");
-    });
-  };
+  mark_repeats(all);
   std::vector<Finding> findings = filtered(all, [&](const Finding& one) {
-    if (one.code == "node-not-evacuable") return capacity_checks && !repeats_n1(one);
+    if (one.code == "node-not-evacuable") return capacity_checks && !one.is_repeat;
     return one.code != "rule-with-price-broken";
   });
   for (Finding& finding : findings) finding.action.clear();
@@ -85,9 +94,9 @@ namespace {
 std::string severities_text(std::span<const Finding> findings) {
   std::string text;
   for (const Severity severity : {Severity::Error, Severity::Warning, Severity::Note}) {
-    const std::int64_t count =
-        std::count_if(findings.begin(), findings.end(),
-                      [severity](const Finding& f) { return f.severity == severity; });
+    const std::int64_t count = std::count_if(
+        findings.begin(), findings.end(),
+        [severity](const Finding& f) { return f.severity == severity && !f.is_repeat; });
     if (count == 0) continue;
     text += fmt::format("{}{}", text.empty() ? "" : ", ",
                         counted(count, report::severity_word(severity)));
@@ -95,30 +104,12 @@ std::string severities_text(std::span<const Finding> findings) {
   return text;
 }
 
-bool have_same_advice(const Finding& first, const Finding& second) {
-  return first.code == second.code && first.action == second.action;
-}
-
 }  // namespace
 
 std::string doctor_text(std::span<const Finding> findings) {
   if (findings.empty()) return "\nDoctor: no problems found.\n";
-  std::string text = fmt::format("\nDoctor: {}\n", severities_text(findings));
-  for (const Severity severity : {Severity::Error, Severity::Warning, Severity::Note}) {
-    const auto alike =
-        filtered(findings, [&](const Finding& one) { return one.severity == severity; });
-    // Neighbours with the same advice share one line of it.
-    for (const auto run : alike | ranges::views::chunk_by(have_same_advice)) {
-      for (const Finding& one : run)
-        text += fmt::format("{}: {} [{}]\n", report::severity_word(severity), one.text, one.code);
-
-      const std::string& action = run.front().action;
-      if (action.empty()) continue;
-      text += fmt::format("    -> {}{}\n",
-                          run.size() > 1 ? fmt::format("for these {}: ", run.size()) : "", action);
-    }
-  }
-  return text;
+  return fmt::format("\nDoctor: {}\n{}", severities_text(findings),
+                     report::finding_lines(findings));
 }
 
 // The doctor's findings that come from the source of a snapshot instead of its content.

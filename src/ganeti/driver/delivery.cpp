@@ -216,7 +216,7 @@ OrExit<void> deliver_document(const report::Document& document,
     if (const auto written = write_html(html, *how.report_file, output); !written) return written;
   }
   const bool is_summary = how.summary && how.format == Format::Brief;
-  const std::string text = is_summary ? report::short_document(document, told, true)
+  const std::string text = is_summary ? report::document_to_summary(document, told)
                                       : ballast::cli::render_document(document, told, how.format);
   const bool is_comment = how.summary && how.format == Format::Markdown;
   output.document(is_comment ? report::fit_to_comment(text) : text);

@@ -6,6 +6,8 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <functional>
+#include <ranges>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -391,8 +393,7 @@ class SummaryPrinter {
     print_list("Fullest nodes, before and after:", summary_.fullest);
     print_outline(summary_.outline);
     print_remarks(summary_.start);
-    // The notes of a drain continue its commands.
-    print_remarks(summary_.remarks, summary_.start.empty());
+    print_remarks(summary_.remarks);
     print_conclusion();
     return std::move(out_);
   }
@@ -446,8 +447,8 @@ class SummaryPrinter {
     out_ += '\n' + in_ink(text, Ink::Strong, colour_) + '\n';
   }
 
-  void print_remarks(const std::vector<Remark>& remarks, bool is_apart = true) {
-    if (is_apart && !remarks.empty()) out_ += '\n';
+  void print_remarks(const std::vector<Remark>& remarks) {
+    if (!remarks.empty()) out_ += '\n';
     for (const Remark& remark : remarks) {
       if (remark.label.empty() && &remark != remarks.data()) out_ += '\n';
       paragraph(remark.label.empty() ? "" : fmt::format("{}: ", remark.label), remark.text, 2,
@@ -507,6 +508,11 @@ class SummaryPrinter {
   std::string out_;
 };
 
+std::string finding_line(const Finding& finding) {
+  return fmt::format("{}: {}\n", severity_word(finding.severity),
+                     followed_by_code(one_line(finding.text), finding.code));
+}
+
 }  // namespace
 
 std::string untagged_summary(const plan::Plan& plan, bool colour) {
@@ -523,21 +529,31 @@ std::string plan_to_summary(const plan::Plan& plan, bool colour) {
   return SummaryPrinter(plan, colour).run(true);
 }
 
-std::string short_document(const Document& document, const DocumentPage& page, bool is_summary) {
-  std::vector<Finding> findings = document.findings;
-  if (is_summary) std::ranges::stable_sort(findings, std::greater(), &Finding::severity);
+std::string finding_lines(std::span<const Finding> findings) {
+  auto sorted = filtered(findings, std::not_fn(&Finding::is_repeat));
+  std::ranges::stable_sort(sorted, std::greater(), &Finding::severity);
+  const auto have_same_advice = [](const Finding& first, const Finding& second) {
+    return first.code == second.code && first.action == second.action;
+  };
 
-  std::string text = one_line(page.headline) + "\n";
-  for (const Finding& finding : findings) {
-    text += fmt::format("{}: {}\n", severity_word(finding.severity),
-                        followed_by_code(one_line(finding.text), finding.code));
-    if (is_summary && !finding.action.empty()) text += "    -> " + one_line(finding.action) + "\n";
+  std::string text;
+  for (const auto run : sorted | std::views::chunk_by(have_same_advice)) {
+    text += joined(run, "", finding_line);
+    const std::string& action = run.front().action;
+    if (action.empty()) continue;
+    text += fmt::format("    -> {}{}\n",
+                        run.size() > 1 ? fmt::format("for these {}: ", run.size()) : "",
+                        one_line(action));
   }
-  return fitted(text);
+  return text;
+}
+
+std::string document_to_summary(const Document& document, const DocumentPage& page) {
+  return fitted(one_line(page.headline) + "\n" + finding_lines(document.findings));
 }
 
 std::string document_to_brief(const Document& document, const DocumentPage& page) {
-  return short_document(document, page, false);
+  return fitted(one_line(page.headline) + "\n" + joined(document.findings, "", finding_line));
 }
 
 }  // namespace ballast::report

@@ -3,6 +3,7 @@
 // lets a planner add lines of its own.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -34,8 +35,11 @@ inline constexpr std::string_view kCommandIfRunning = "command-if-running";
 inline constexpr std::string_view kAssumedLabel = "Assumed";
 inline constexpr std::string_view kNoteLabel = "Note";
 
-/// The headline, and a line for each finding. A summary starts with the errors, and adds a line
-/// that says what to do.
-std::string short_document(const Document& document, const DocumentPage& page, bool is_summary);
+/// The errors come first, and repeats are left out. A line says what to do, and neighbours with the
+/// same advice share it.
+std::string finding_lines(std::span<const Finding> findings);
+
+/// The headline and those lines.
+std::string document_to_summary(const Document& document, const DocumentPage& page);
 
 }  // namespace ballast::report

@@ -221,6 +221,8 @@ std::string assessment_of(const plan::Plan& plan, const Review& review, Clauses&
     return label + (clauses.empty() ? "." : sentence(start, take(clauses), most));
   };
   const std::string premise = review.premise.empty() ? "" : ", assuming that " + review.premise;
+  const std::string_view change =
+      plan.result == plan::Outcome::NoChange ? "" : ": no danger found in the change";
   switch (review.level) {
     case Level::Unchanged:
       return "";
@@ -231,14 +233,14 @@ std::string assessment_of(const plan::Plan& plan, const Review& review, Clauses&
       return fmt::format("{}{}.", label, premise);
     case Level::ExistingProblem:
       return fmt::format(
-          "{}: no danger found in the change{}.{}", label, premise,
+          "{}{}{}.{}", label, change, premise,
           sentence(" Existing problem: ", take(found.existing), kMostExistingProblems));
     case Level::Unchecked: {
       const std::string open = unchecked_sentence(found);
       found.lacking = found.unknown = {};
       if (found.existing.empty()) return fmt::format("{}. {}", label, open);
       return fmt::format(
-          "{}: no danger found in the change.{} {}", label,
+          "{}{}.{} {}", label, change,
           sentence(" Existing problem: ", take(found.existing), kMostExistingProblems), open);
     }
     case Level::Caution:
