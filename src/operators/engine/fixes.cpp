@@ -21,10 +21,13 @@ constexpr std::size_t kMostFixes = 4;
 
 bool is_accepted(const TriedFix& fix) { return fix.response && fix.level < Level::Unsafe; }
 
-/// Such a fix uses up the free capacity of the nodes.
-bool takes_more_pods(const TriedFix& fix) {
+/// A fix that uses up the free capacity of the nodes, or that has a flaw, can leave too little
+/// margin for the next edit. Any other fix spares the plans that would show this.
+bool may_end_too_tight(const TriedFix& fix) {
   const plan::Totals& totals = fix.response->plan.value().totals;
-  return !fix.proposal.set.empty() && totals.added.value_or(0) > totals.removed.value_or(0);
+  const bool takes_more_pods =
+      !fix.proposal.set.empty() && totals.added.value_or(0) > totals.removed.value_or(0);
+  return takes_more_pods || !fix.flaw.empty();
 }
 
 /// Commands have no effect that the engine could plan, unless the database describes it.
@@ -283,7 +286,7 @@ std::optional<plan::Loss> add_fixes(const Query& query, const Planner& planner, 
     std::vector<TriedFix> fixes =
         FixSearch{.planner = planner, .list = list}.fixes(query.as_trial(), block, response);
     std::erase_if(fixes, [&](const TriedFix& fix) {
-      return list == FixList::Advice && is_accepted(fix) && takes_more_pods(fix) &&
+      return list == FixList::Advice && is_accepted(fix) && may_end_too_tight(fix) &&
              blocks_later_edit(query, query.with_fix(fix.proposal), response.edit, planner);
     });
     std::ranges::stable_sort(fixes, {}, rank_of);

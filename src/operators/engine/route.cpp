@@ -16,6 +16,7 @@
 #include <fmt/format.h>
 #include <map>
 #include <memory>
+#include <ranges>
 #include <set>
 
 namespace ballast::engine {
@@ -272,9 +273,9 @@ class RouteSearch {
   }
 
   /// Stages can reach a state that is too tight for further changes, which is often why the edit
-  /// was rejected. A route without a failed check has enough margin, and spares these plans.
+  /// was rejected. A route that passes all checks has enough margin, and spares these plans.
   [[nodiscard]] bool ends_too_tight(const Node& end) const {
-    return std::ranges::max(mapped(end.legs, &RouteLeg::level)) >= report::Level::Caution &&
+    return std::ranges::max(mapped(end.legs, &RouteLeg::level)) >= report::Level::Unchecked &&
            blocks_later_edit(start_, end.query, rejected_.edit, planner_);
   }
 
@@ -365,9 +366,13 @@ std::string route_text(const FoundRoute& route) {
       route.legs.size() == 1 ? "" : fmt::format("use {} stages: first ", route.legs.size());
   text += joined(route.legs, "; then ", &RouteLeg::text);
 
-  const auto nodes = filtered(
-      route.legs, [](const RouteLeg& leg) { return leg.stage->prerequisite.new_nodes.count > 0; },
-      [](const RouteLeg& leg) { return leg.stage->prerequisite.text; });
+  // The pods of an earlier stage could take the nodes that a later one needs.
+  std::vector<std::string> nodes;
+  for (const auto& [earlier, leg] : std::views::enumerate(route.legs)) {
+    const Proposal& fix = leg.stage->prerequisite;
+    if (fix.new_nodes.count == 0) continue;
+    nodes.push_back(earlier == 0 ? fix.text : fmt::format("after stage {}, {}", earlier, fix.text));
+  }
   if (!nodes.empty()) text = fmt::format("{}. With those nodes, {}", join(nodes, ", and "), text);
   text += fmt::format(" (verdict: {})", report::verdict_label(level));
   if (!route.ends.empty()) text += ". The result differs from your edit: " + join(route.ends, "; ");

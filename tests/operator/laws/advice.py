@@ -21,7 +21,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
 import harness
 from laws.clusters import COUNT_PATH, SIZE_PATH, Edit
 from laws.faults import FAULTS
-from laws.trials import LEVELS, NO_EDIT, PASS, REVIEW, STOP, Case, Question, build, plan
+from laws.trials import LEVELS, NO_EDIT, PASS, REVIEW, STOP, Case, Question, build, objects_in, plan
 
 EDITS_OF_A_CLUSTER = 5
 # No advice can return the margin that these edits give up, so after them a later change may need review. It must still be accepted.
@@ -72,7 +72,7 @@ class Follower:
         self.question = plan(*edits)
         self.answer = case.ask(self.question, self.start, "--show-values")
 
-    def with_nodes(self, text):
+    def with_nodes(self, text, prefix="new"):
         """The inputs with the nodes that the text asks for. They have the present size, unless it names a larger one."""
         case = self.case
         found = re.search(r"\badd (\d+) nodes?\b", text)
@@ -91,8 +91,15 @@ class Follower:
             cluster.node_cpus = max(cluster.node_cpus, math.ceil(float(amount) / (1000 if unit else 1)))
         for zone, count in counts.items():
             for number in range(count):
-                cluster.add_node(f"new-{zone}-{number}", zone)
+                cluster.add_node(f"{prefix}-{zone}-{number}", zone)
         return case.write("more-nodes", cluster.files())
+
+    def with_later_nodes(self, state, text, prefix):
+        """A copy of a written state that also has these nodes, with their pods and volumes."""
+        known = {item["metadata"]["name"] for item in objects_in(self.start)}
+        items = [item for item in objects_in(self.with_nodes(text, prefix)) if item["metadata"]["name"] not in known]
+        copy = self.case.write("later-nodes", {prefix: {"apiVersion": "v1", "kind": "List", "items": items}})
+        return shutil.copytree(state, copy, dirs_exist_ok=True)
 
     def end_of(self, stages, state):
         for stage in stages:
@@ -133,7 +140,11 @@ class Follower:
         stages = [sets("stage", stage.get("set", []), stage.get("peer_set", [])) for stage in route["stages"]]
         if route["command"].endswith(" --permanent"):
             stages = [Question(stage.name, [*stage.words, "--permanent"]) for stage in stages]
-        self.check_end(self.end_of(stages, self.with_nodes(route["text"])), max(LEVELS[stage["verdict"]] for stage in route["stages"]))
+        at_once, *later = re.split(r"\bafter stage (\d+), ", route["text"].split("With those nodes")[0])
+        state, done = self.with_nodes(at_once), 0
+        for count, text in zip(map(int, later[::2]), later[1::2], strict=True):
+            state, done = self.with_later_nodes(self.end_of(stages[done:count], state), text, f"after-{count}"), count
+        self.check_end(self.end_of(stages[done:], state), max(LEVELS[stage["verdict"]] for stage in route["stages"]))
         return "routes"
 
     def follow_fix(self, block, fix):
