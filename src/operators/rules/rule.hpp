@@ -154,7 +154,7 @@ bool run_field_rules(const Rules& rules, Subject& edit, plan::System system,
 /// What the examples of a rule patch.
 enum class Sample : std::uint8_t { Pod, FoundationDbCluster, TidbCluster };
 
-/// An entry of the registry, from which the tests and docs/checks.md follow.
+/// An entry of the registry, from which the tests and docs/internals/checks.md follow.
 struct ListedRule {
   const RuleInfo* about;
   Sample sample;

@@ -325,7 +325,7 @@ def goal_reached(case: Case, _draw: Random) -> Iterator[Trial]:
 
 
 def goal_cheapest(case: Case, _draw: Random) -> Iterator[Trial]:
-    """No cheaper mix of more pods and larger volumes reaches a goal for the data. ballast-options(7) has the costs."""
+    """No cheaper mix of more pods and larger volumes reaches a goal for the data. docs/procedures.md has the costs."""
     shape, goal = case.shape, drawn_goal(case)
     if not goal.startswith("data="):
         return
