@@ -273,9 +273,14 @@ class RouteSearch {
   }
 
   /// Stages can reach a state that is too tight for further changes, which is often why the edit
-  /// was rejected. A route that passes all checks has enough margin, and spares these plans.
+  /// was rejected. A route without a failed check has enough margin, and spares these plans. If we
+  /// have added a fix, an open check does not show that margin.
   [[nodiscard]] bool ends_too_tight(const Node& end) const {
-    return std::ranges::max(mapped(end.legs, &RouteLeg::level)) >= report::Level::Unchecked &&
+    const auto is_doubtful = [](const RouteLeg& leg) {
+      const bool has_fix = !leg.stage->prerequisite.set.empty();
+      return leg.level >= (has_fix ? report::Level::Unchecked : report::Level::Caution);
+    };
+    return std::ranges::any_of(end.legs, is_doubtful) &&
            blocks_later_edit(start_, end.query, rejected_.edit, planner_);
   }
 
