@@ -101,7 +101,7 @@ cli::OptionTable selection_rows(engine::Request& request) {
 cli::OptionTable rule_rows(engine::Request& request, const SubcommandRoles& roles) {
   return {
       {"assume-healthy", roles.planning + " (all) hplan kubectl", kRulesHeading, InPlan::Reapplied, cli::field::flag(request.mode.assume_healthy),
-       "ignore the health problems that the inputs show"},
+       "plan as if the cluster's health problems will clear"},
       {"allow-unsafe", roles.planning + " (all) hplan kubectl", kRulesHeading, InPlan::Reapplied, cli::field::flag(request.mode.allow_unsafe),
        "turn the planner's own safety checks into warnings"},
   };
