@@ -6,6 +6,7 @@ starts   120 crashes, against integer programs that ignore the order of the step
 speed    a crash among 1,000 nodes, against the default plan with -E
 verdict  200 tight clusters with mixed storage, against an exact packing
 cost     20 clusters, against the greedy plan
+busy     the same for clusters that are nearly as full as N+1 allows
 daily    5 clusters that gain or lose one instance on each of 40 days
 """
 import collections
@@ -95,10 +96,10 @@ def fullest_memory(nodes):
     return max((node["memory_bytes"]["used"] + node["memory_reserved_bytes"]) / node["memory_bytes"]["total"] for node in nodes.values())
 
 
-def cost(hbal, first):
+def cost(hbal, first, generate=roomy_cluster):
     shares, copied = collections.defaultdict(list), collections.Counter()
     for seed in range(first, first + 20):
-        cluster = roomy_cluster(random.Random(seed))
+        cluster = generate(random.Random(seed))
         if seed % 2 and len(cluster.memory) > 3:  # The node is new.
             cluster.guests = {name: one for name, one in cluster.guests.items() if "n0" not in (one.primary, one.secondary)}
         plans = {"greedy": cluster.ask(hbal), "cost": cluster.ask(hbal, "--minimize=cost")}
@@ -108,6 +109,10 @@ def cost(hbal, first):
             copied[name] += plan["totals"]["bytes"]
     means = ", ".join(f"{name} {statistics.mean(values):.0%}" for name, values in shares.items())
     return f"mean of the fullest memory with its N+1 reserve: {means}; copying: {copied['cost'] / copied['greedy']:.1%}"
+
+
+def busy(hbal, first):
+    return cost(hbal, first, lambda rng: crash_model.random_cluster(rng, rng.uniform(0.85, 0.95), 0, space_gib=[4000]))
 
 
 def daily(hbal, first):
@@ -132,7 +137,7 @@ def daily(hbal, first):
 
 
 def main():
-    parts = {part.__name__: part for part in (starts, speed, verdict, cost, daily)}
+    parts = {part.__name__: part for part in (starts, speed, verdict, cost, busy, daily)}
     parser = measured.parser(__doc__, 30)
     parser.add_argument("--first-seed", type=int, default=850001)
     parser.add_argument("--only", action="append", choices=parts, help="run this part; repeatable")
