@@ -104,8 +104,11 @@ void add_survival(const Input& before, const Input& after, plan::Plan& plan) {
   };
   // These warnings say the same in more detail.
   for (operators::SurvivalChange& change : survival.changes) {
-    if (change.component == "pd" && contains(plan.warnings, "W-PD-SMALL", &plan::Warning::code))
+    if (change.component == "pd" && contains(plan.warnings, "W-PD-SMALL", &plan::Warning::code)) {
       change.after.hosts = change.before.hosts;
+      // So few members survive no failure, so their unknown zones leave no question open.
+      if (!change.before.survives_zone_loss().has_value()) change = {};
+    }
     if (change.component == "tikv" && std::ranges::any_of(plan.warnings, is_of_stores)) change = {};
   }
   judge_survival(survival, plan);

@@ -361,8 +361,12 @@ void warn_totals(const Input& input, Outcome& outcome) {
       warn("W-EVEN-PD",
            fmt::format("{} PD members are an even number, and no more resilient than {}", pods,
                        pods - 1));
-    if (row.is_member() && pods > 0 && pods < 3)
+    if (row.is_member() && pods > 0 && pods < 3) {
       warn("W-PD-SMALL", counted(pods, "PD member") + " cannot tolerate any failure");
+      // Wherever the pods run, the database then stops with a single host, which it survives now.
+      if (now >= 3)
+        find_by(outcome.warnings, "W-PD-SMALL", &plan::Warning::code)->severity = Severity::Danger;
+    }
     if (row.holds_regions() && pods < input.max_replicas) {
       warn("W-TIKV-BELOW-REPLICAS",
            fmt::format("only {} {} desired, but each Region needs {} replicas",
