@@ -86,7 +86,7 @@ Option summary_option(bool& into) {
 Option fail_on_option(std::optional<FailOn>& into) {
   return choice_option("fail-on", {"never", "danger", "unchecked"},
                        "exit with 3 if the plan is blocked or not safe (danger, the default), if "
-                       "any check fails or was not made (unchecked), or never",
+                       "the change needs review or was not fully checked (unchecked), or never",
                        [&into](std::size_t i) { into = static_cast<FailOn>(i); });
 }
 

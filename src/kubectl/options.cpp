@@ -42,11 +42,9 @@ constexpr const char* kPlanExamples =
   # Try an edit, or two stages; [NAME] or [INDEX] selects a list item
   kubectl ballast plan shop -n db --set 'tidb.env[GOGC].value=200'
   kubectl ballast plan shop --set version=v8.5.6 --then --set tikv.replicas=5
-  # Check the health as it will be after a plan
-  kubectl ballast plan shop --set tikv.replicas=5 --save DIR --json > plan.json
-  hplan after DIR plan.json | htidb status -
-  # Gate a pull request without cluster access
-  kubectl ballast plan --offline --base origin/main --fail-on danger
+  # Gate a pull request without cluster access; --accept lets an intended finding pass
+  kubectl ballast plan --offline --base origin/main
+  kubectl ballast plan --offline --previous old -f new --accept db/tc/shop=deleted
 )";
 
 constexpr const char* kOtherExamples =
@@ -250,8 +248,8 @@ void add_output_options(CLI::App& app, PlannerBindings& bindings, bool makes_pla
            bindings.options.has_fail_on = word != "never";
          },
          makes_plan
-             ? "Exit with 3 if a plan is blocked or not safe (danger, the default), if any check "
-               "fails or was not made (unchecked), or never"
+             ? "Exit with 3 if a plan is blocked or not safe (danger, the default), if the change "
+               "needs review or was not fully checked (unchecked), or never"
              : "Exit with 3 if a cluster is unhealthy (danger, the default), if it has any problem "
                "or was not fully read (unchecked), or never")
       ->type_name("LEVEL")

@@ -117,14 +117,24 @@ std::string recovery_headline(const Snapshot& snapshot, const Part& part, const 
   };
   const auto [down, bare] = faults_in(snapshot.state);
   const auto [still_down, still_bare] = faults_in(after);
-  if (down + bare == 0) {
-    return fmt::format(
-        "No instance of node group {} is down or without a mirror because of a crashed node.",
-        cluster[part.group].name);
+  std::string text =
+      down + bare == 0
+          ? fmt::format(
+                "No instance of node group {} is down or without a mirror because of a "
+                "crashed node.",
+                cluster[part.group].name)
+          : fmt::format("Start {} of {} that {} down, and restore {} of {}.", down - still_down,
+                        ballast::counted(down, "instance"), of_count(down, "is", "are"),
+                        bare - still_bare, ballast::counted(bare, "mirror"));
+
+  // Whoever names a node with -O expects its instances to be recovered.
+  for (const NodeId id : part.nodes) {
+    const bool is_used = !after[id].primaries.empty() || !after[id].secondaries.empty();
+    if (const Node& node = cluster[id]; node.is_offline && !node.has_crashed && is_used)
+      text += fmt::format(" {} still reports its memory, so it counts as drained (see -E).",
+                          node.alias);
   }
-  return fmt::format("Start {} of {} that {} down, and restore {} of {}.", down - still_down,
-                     ballast::counted(down, "instance"), of_count(down, "is", "are"),
-                     bare - still_bare, ballast::counted(bare, "mirror"));
+  return text;
 }
 
 std::vector<plan::Blocked> unrecovered(const Cluster& cluster, const State& after, const Part& part,
@@ -160,8 +170,6 @@ void describe_recovery(const Snapshot& snapshot, const Part& part, const Balance
   for (const NodeId id : part.nodes) {
     const Node& node = cluster[id];
     const NodeState& now = after[id];
-    if (node.is_offline && !node.has_crashed && !(now.primaries.empty() && now.secondaries.empty()))
-      remark += node.alias + " still reports its memory, so it counts as drained (see -E).\n";
     if (node.is_offline || found.result.steps.empty()) continue;
     const auto is_low = [](const Capacity& unit) { return unit.free_mib < unit.low_water_mib; };
     for (const auto& [limit, is_exceeded] :

@@ -105,7 +105,7 @@ OptionTable search_table(Settings& s) {
        field::flag(balance.non_redundant_moves), non_redundant_help},
       {"restricted-migration", "hbal:6", kLimitHeading, InPlan::Recorded,
        field::flag(balance.restricted_migration), "do not replace primaries, and migrate instances only away from offline nodes"},
-      {"no-disk-moves", "hbal:24 hcheck:2", kLimitHeading, InPlan::Recorded,
+      {"no-disk-moves", "hbal:24 hcheck:2", common(kLimitHeading), InPlan::Recorded,
        field::flag(balance.disk_moves, false), "do not make moves that copy disks"},
       {"no-instance-moves", "hbal:26 hcheck:9", kLimitHeading, InPlan::Recorded,
        field::flag(balance.instance_moves, false), "do not change the primary node of any instance"},

@@ -396,7 +396,7 @@ class Teller {
       blocked.text += fmt::format("it can move to {}, but {} ends the plan first", target,
                                   options_.max_length >= 0
                                       ? fmt::format("a limit such as -l {}", options_.max_length)
-                                      : "an option such as --max-data or --min-score");
+                                      : "a limit such as --max-time, --max-data or -e");
       return;
     }
     const std::string failing = failing_after(id, move);

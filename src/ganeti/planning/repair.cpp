@@ -260,7 +260,9 @@ class LeftFinder {
     };
     for_each_move(move_kinds(cluster_, state_, options_, id), state_[id], targets_, look_at);
     if (counts.empty())
-      return {is_possible ? "could move, but that would not help" : "has no node to move to", {}};
+      return {is_possible ? "could move, but that would not help any further"
+                          : "has no node to move to",
+              {}};
     const auto most =
         std::ranges::max_element(counts, {}, [](const auto& one) { return one.second; });
     const Refusal& refusal = first.at(most->first);

@@ -148,7 +148,7 @@ std::string tolerated_losses(const plan::FaultTolerance& counts,
                              const plan::FaultDomains& domains) {
   const std::string before = loss_of(counts.before, domains.before);
   const std::string after = loss_of(counts.after, domains.after);
-  if (counts.before == 0 && counts.after > 0) return after + " afterwards (none until then)";
+  if (counts.before == 0 && counts.after > 0) return after + " afterwards, but not until then";
   const bool dips = counts.lowest < std::min(counts.before, counts.after);
   const std::string dip =
       dips ? fmt::format(" ({} during the change)",

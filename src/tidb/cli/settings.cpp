@@ -212,7 +212,7 @@ cli::Usage usage() {
        "  # Plan an edit, or the change to an edited manifest.",
        "  htidb plan DIR --set tikv.limits.memory=32Gi --set tikv.config.log.level=warn",
        "  htidb plan DIR --set 'tidb.env[GOGC].value=200'",
-       "  htidb plan old.yaml -f new.yaml --format markdown --summary --fail-on danger",
+       "  htidb plan old.yaml -f new.yaml --format markdown --summary",
        "  # Add a second set of TiKV pods as a TidbCluster of its own.",
        "  htidb plan DIR --set +big.tikv.replicas=3 --set big.tikv.requests.storage=2Ti",
        "  # Plan two stages, and write a manifest for each.",
