@@ -119,6 +119,13 @@ class TiDB(Case):
 
         self.assert_danger("B-NO-HEALTHY-TIDB", upgrade(False), upgrade(True))
 
+    def test_pd_shrinks_below_three_members(self):
+        def shrunk(before, after):
+            return tidb(f"pd.replicas={after}", pd={"replicas": before, "requests": {"storage": "10Gi"}, "config": {}})
+
+        for after in (1, 2):
+            self.assert_danger("W-PD-SMALL", shrunk(3, after), shrunk(5, 3) | shrunk(1, 2))
+
     def test_a_proxy_across_kubernetes_clusters(self):
         proxy = "tiproxy={replicas: 2, version: v1.3.0}"
         self.assert_danger("B-OPERATOR-ERROR", tidb(proxy, acrossK8s=True), tidb(proxy))
