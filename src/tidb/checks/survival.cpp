@@ -106,8 +106,8 @@ void add_survival(const Input& before, const Input& after, plan::Plan& plan) {
   for (operators::SurvivalChange& change : survival.changes) {
     if (change.component == "pd" && contains(plan.warnings, "W-PD-SMALL", &plan::Warning::code)) {
       change.after.hosts = change.before.hosts;
-      // So few members survive no failure, so their unknown zones leave no question open.
-      if (!change.before.survives_zone_loss().has_value()) change = {};
+      // So few members survive no failure wherever they run, so no question stays open.
+      change.is_rearranged = false;
     }
     if (change.component == "tikv" && std::ranges::any_of(plan.warnings, is_of_stores)) change = {};
   }
