@@ -241,6 +241,13 @@ class Grammar(WithScratch):
         (self.scratch / "current.yaml").write_text("\n---\n".join(documents))
         self.assertEqual({"zone": "east"}, harness.plan("htidb", "plan", "--current", self.scratch)["pods"][0]["before"])
 
+    def test_cron_hears_of_an_input_that_was_not_collected(self):
+        shutil.copytree(harness.ROOT / "data/fdb/orders", self.scratch, dirs_exist_ok=True)
+        command = ("hfdb", "status", self.scratch, "--now", "2026-12-01T12:00:00Z", "--quiet-if-nothing")
+        self.assertEqual("", screen(*command))
+        (self.scratch / "status.json").write_text("")
+        self.assertRegex(screen(*command), "status.json.*the input is empty")
+
     def test_a_directory_is_never_half_understood(self):
         shutil.copytree(LEDGER, self.scratch, dirs_exist_ok=True)
         other = self.scratch / "other.yaml"

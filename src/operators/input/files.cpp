@@ -23,6 +23,8 @@
 namespace ballast::operators {
 namespace {
 
+constexpr std::string_view kEmptyInput = "the input is empty; check the command that wrote it";
+
 /// The entries of the directory by name, without those that are one of the `known` files.
 /// The listing of a written state, its peers and the files that it supersedes are also left out.
 Result<std::vector<std::filesystem::path>> other_entries(const std::string& directory,
@@ -119,8 +121,7 @@ class FileSorter {
 
     const Source::Documents& documents = source.documents();
     if (!documents) return fail(documents.error());
-    if (documents->empty())
-      return fail("the input is empty; check the command that wrote it", Place{source.name()});
+    if (documents->empty()) return fail(std::string(kEmptyInput), Place{source.name()});
     if (const doc::Tree* output = find_where(*documents, is_own_output))
       return fail(
           "this is an output of Ballast, not an input; for the state after a plan, use hplan after",
@@ -169,8 +170,13 @@ class FileSorter {
     const Source& source = reader_.source(file);
     const auto& text = source.text();
     if (!text) return is_data ? fail(text.error()) : Status();
-    // The shell has already created the file to which this run prints.
-    if (text->empty()) return {};
+    if (text->empty()) {
+      // The shell has already created the file to which this run prints.
+      std::error_code ignored;
+      if (is_data && !std::filesystem::equivalent(file, "/dev/stdout", ignored))
+        unused_.push_back({std::string(kEmptyInput), Place{source.name()}});
+      return {};
+    }
     if (is_pd_notice(*text)) return add_named(file);
     if (!is_data && !looks_like_input(*text)) return {};
 
