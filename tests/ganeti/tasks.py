@@ -106,10 +106,10 @@ class Nightly(Task):
 
     def test_summary_has_the_advice(self):
         office = ["hcheck", "-t", harness.ROOT / "data/ganeti/office.data", "--doctor"]
-        advice = "    -> hcheck --what-if node=hv01 shows all of its instances\n"
+        advice = "    -> move the secondary of one of them (gnt-instance replace-disks -n), or a primary away from hv01\n"
         summary = run(*office, "--summary", status=1).stdout
         self.assertIn(advice, summary)
-        self.assertLess(summary.rindex("error: "), summary.index("warning: "))
+        self.assertLess(summary.rindex("error: "), summary.index("note: "))
         self.assertNotIn("->", run(*office, "--format=brief", status=1).stdout)
 
     def test_summary_names_the_nodes_that_must_not_fail(self):

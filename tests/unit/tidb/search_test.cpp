@@ -52,7 +52,7 @@ TEST_CASE("a guard that blocks names the cycle and a way out that gets through")
       first_block_of(request_for(values(3), values(2))).value().remedies.at(0).blocked_by.empty());
 }
 
-TEST_CASE("a sick member makes a smaller PD wait for its repair") {
+TEST_CASE("a sick member blocks a smaller PD, which is not safe after its repair either") {
   const std::string spec = "{pd: {replicas: 3}}";
   const std::string status =
       "{pd: {members: {demo-pd-0: {name: demo-pd-0, health: false}, demo-pd-1: {name: demo-pd-1, "
@@ -63,8 +63,9 @@ TEST_CASE("a sick member makes a smaller PD wait for its repair") {
   REQUIRE(block.has_value());
   CHECK(block->code == "U-PD-QUORUM");
   REQUIRE(block->remedies.size() == 3);
-  CHECK(block->remedies.front().text ==
-        "apply the same edit after demo-pd-0 is repaired or replaced");
+  CHECK(block->remedies[0].text.starts_with("stay at 3 pods"));
+  CHECK(block->remedies[1].text.starts_with(
+      "apply the same edit after demo-pd-0 is repaired or replaced; not safe: "));
 }
 
 TEST_CASE("a lost quorum is a finding without any wished change") {
