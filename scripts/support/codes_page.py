@@ -12,10 +12,12 @@ PAGE = ROOT / "man/ballast-codes.7"
 SECTIONS = {"GANETI": "ganeti", "HPLAN": "hplan", "KUBERNETES": "kubernetes", "FOUNDATIONDB": "fdb", "TIDB": "tidb"}
 EFFECTS = {
     "": "", "routine": "", "outage": "", "qualifies": "", "unmet": "",
-    "confirms": "Passes the check", "fails": "Fails the check", "existing": "An existing problem for the check",
-    "fails-if-danger": "As a danger, it fails the check", "worsens": "Worsens an existing problem for the check", "cures": "The plan cures",
-    "unchecked": "Not checked:", "unseen": "Not checked:", "assumes": "Not checked:", "denied": "Not checked:",
-    "lacks": "Not checked:", "premise": "Not checked, and left out of the verdict:", "doubts": "No check that needs evidence is made, nor",
+    "confirms": "This passes the {}.", "fails": "This fails the {}.", "existing": "This counts for the {} as a problem that existed before the change.",
+    "fails-if-danger": "If this is a danger, it fails the {}.", "worsens": "This fails the {}, because the change worsens an existing problem.",
+    "cures": "The plan ends the existing problems with these codes: {names}.",
+    **dict.fromkeys(("unchecked", "unseen", "assumes", "denied", "lacks"), "The {} cannot be made."),
+    "premise": "The {} cannot be made, but the verdict does not count that as an open check.",
+    "doubts": "The {} cannot be made, nor can any other check that needs evidence about the cluster.",
 }
 MARKUP = re.compile(r"(`[^`]+`|\b[a-z][\w-]*\([1578]\))([.,;:)]*) *")
 
@@ -43,8 +45,10 @@ def checks_of(row: dict[str, str], table: str) -> list[str]:
 
 def entry(row: dict[str, str], table: str) -> str:
     text = row["meaning"]
-    if lead := EFFECTS[row["effect"]]:
-        text += f" {lead} {', '.join(f'`{check}`' for check in checks_of(row, table))}."
+    if sentence := EFFECTS[row["effect"]]:
+        *others, last = (f"`{check}`" for check in checks_of(row, table))
+        names = f"{', '.join(others)} and {last}" if others else last
+        text += " " + sentence.format(f"{'checks' if others else 'check'} {names}", names=names)
     text = MARKUP.sub(macro, re.sub(r"(?<=\.) (?=[A-Z`])", "\n", text.replace(" // ", "\n.Pp\n")))
     return "".join(line.strip() + "\n" for line in [f".It Li {row['code']}", *text.splitlines()] if line.strip())
 

@@ -128,13 +128,16 @@ std::string recovery_headline(const Snapshot& snapshot, const Part& part, const 
                         bare - still_bare, ballast::counted(bare, "mirror"));
 
   // Whoever names a node with -O expects its instances to be recovered.
-  for (const NodeId id : part.nodes) {
+  const auto is_drained = [&](NodeId id) {
     const bool is_used = !after[id].primaries.empty() || !after[id].secondaries.empty();
-    if (const Node& node = cluster[id]; node.is_offline && !node.has_crashed && is_used)
-      text += fmt::format(" {} still reports its memory, so it counts as drained (see -E).",
-                          node.alias);
-  }
-  return text;
+    return is_used && cluster[id].is_offline && !cluster[id].has_crashed;
+  };
+  const auto names = filtered(part.nodes, is_drained, [&](NodeId id) { return cluster[id].alias; });
+  if (names.empty()) return text;
+  return fmt::format(
+      "{} A node that still reports its memory counts as drained: {}. To rehearse a crash, see "
+      "EXAMPLES in hbal(1).",
+      text, ballast::listed(names));
 }
 
 std::vector<plan::Blocked> unrecovered(const Cluster& cluster, const State& after, const Part& part,

@@ -142,7 +142,7 @@ constexpr auto kHelpExamples = std::to_array<HelpExample>({
     {"List the nodes that can reboot together, and the moves for each group",
      "hroller -L --print-moves"},
     {"Show a summary of the plan for a saved snapshot", "hroller -t cluster.data --summary"},
-    {"Avoid all downtime, by leaving out the nodes of instances that cannot migrate",
+    {"Leave out the nodes that have instances without a mirror",
      "hroller -L --skip-non-redundant --summary"},
     {"Write the rolling reboot as an HTML report", "hroller -L --report reboot.html"},
     {"Show the nodes that can be powered off, with the commands", "hsqueeze -L -C"},

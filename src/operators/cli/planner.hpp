@@ -34,7 +34,7 @@ inline std::unexpected<std::vector<Diagnostic>> wrong_usage(Diagnostic diagnosti
 /// The last line of --help.
 inline constexpr std::string_view kExitStatuses =
     "Exit status: 0 if no danger was found, 1 for any error, and 3 if the plan is blocked or not "
-    "safe, or the cluster is unhealthy.";
+    "safe, or if a health report finds the cluster unhealthy.";
 
 inline constexpr std::string_view kPluginProgram = "kubectl-ballast";
 
