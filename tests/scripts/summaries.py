@@ -149,7 +149,7 @@ class Summaries(WithScratch):
         self.assertNotIn("no data to copy", text)
 
     def test_a_lost_zone_does_not_hide_that_one_member_stops_pd(self):
-        self.assertRegex(prose("htidb", "plan", harness.ROOT / "data/tidb/billing", "--set", "pd.replicas=2"), "W-PD-ISOLATION-LOST.*W-PD-SMALL")
+        self.assertRegex(prose("htidb", "plan", harness.ROOT / "data/tidb/billing", "--set", "pd.replicas=2"), "W-PD-SMALL.*W-PD-ISOLATION-LOST")
 
     def test_a_certain_outage_is_not_a_possibility(self):
         text = prose("hfdb", "drain", "--temporary", harness.ROOT / "data/fdb/orders", "--zone", "north")
