@@ -42,9 +42,9 @@ constexpr const char* kPlanExamples =
   # Try an edit, or two stages; [NAME] or [INDEX] selects a list item
   kubectl ballast plan shop -n db --set 'tidb.env[GOGC].value=200'
   kubectl ballast plan shop --set version=v8.5.6 --then --set tikv.replicas=5
-  # Gate a pull request without cluster access; --accept lets an intended finding pass
+  # Gate a pull request without cluster access, and accept one finding
   kubectl ballast plan --offline --base origin/main
-  kubectl ballast plan --offline --previous old -f new --accept db/tc/shop=deleted
+  kubectl ballast plan --offline --previous a -f b --accept db/tc/shop=deleted
 )";
 
 constexpr const char* kOtherExamples =

@@ -37,7 +37,7 @@ PLANS = [
     (["hfdb", "plan", *FDB, "--set", "databaseConfiguration.redundancy_mode=single"], "double -> single", "Not safe"),
     (["hfdb", "drain", *FDB, "--permanent", "--node", "node-2"], "Drain node node-2", "No danger found"),
     (["htidb", "plan", *TIDB, "--set", "version=v8.5.2"], "from v8.5.1 to v8.5.2", "No danger found"),
-    (["htidb", "plan", *TIDB, "--set", "pd.replicas=1"], "pd pods 3 -> 1", "Needs review: with so few members, PD stops if one fails"),
+    (["htidb", "plan", *TIDB, "--set", "pd.replicas=1"], "pd pods 3 -> 1", "Not safe. The danger: with so few members, PD stops if one fails"),
     (["htidb", "plan", *TIDB, "--set", "tidb.replicas=0"], "tidb pods 2 -> 0", "Not safe. The danger: no TiDB server remains"),
     (["htidb", "plan", *TIDB, "--set", "tikv.replicas=2"], "tikv pods 3 -> 2", "Blocked"),
 ]
