@@ -72,7 +72,7 @@ def speed(hbal, first):
             file.write("\n".join(map("|".join, rows)))
             file.flush()
             for option in ("--recover", "-E"):
-                results[f"{kind} {option}"] = f"{measured.least([hbal, '-t', file.name, option]).cpu:.2f} CPU s"
+                results[f"{kind} {option}"] = f"{measured.least([hbal, '-t', file.name, option, '--fail-on=never']).cpu:.2f} CPU s"
     return results
 
 
