@@ -16,7 +16,6 @@
 #include <fmt/format.h>
 #include <map>
 #include <memory>
-#include <ranges>
 #include <set>
 
 namespace ballast::engine {
@@ -373,8 +372,8 @@ std::string route_text(const FoundRoute& route) {
 
   // The pods of an earlier stage could take the nodes that a later one needs.
   std::vector<std::string> nodes;
-  for (const auto& [earlier, leg] : std::views::enumerate(route.legs)) {
-    const Proposal& fix = leg.stage->prerequisite;
+  for (std::size_t earlier = 0; earlier < route.legs.size(); ++earlier) {
+    const Proposal& fix = route.legs[earlier].stage->prerequisite;
     if (fix.new_nodes.count == 0) continue;
     nodes.push_back(earlier == 0 ? fix.text : fmt::format("after stage {}, {}", earlier, fix.text));
   }

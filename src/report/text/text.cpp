@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <functional>
-#include <ranges>
+#include <range/v3/view/chunk_by.hpp>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -537,8 +537,8 @@ std::string finding_lines(std::span<const Finding> findings) {
   };
 
   std::string text;
-  for (const auto run : sorted | std::views::chunk_by(have_same_advice)) {
-    text += joined(run, "", finding_line);
+  for (const auto run : sorted | ranges::views::chunk_by(have_same_advice)) {
+    for (const Finding& finding : run) text += finding_line(finding);
     const std::string& action = run.front().action;
     if (action.empty()) continue;
     text += fmt::format("    -> {}{}\n",
