@@ -133,6 +133,10 @@ class Live(Sources):
         program.write_text(OOB_PROGRAM.format(log=log))
         program.chmod(0o755)
         self.cluster.gnt("gnt-cluster", "modify", "--node-parameters", f"oob_program={program}", "--candidate-pool-size=2")
+        done = self.ours("hsqueeze", f"-L{self.socket}", "--target-resources=0", "--json")
+        moved = [step["subject"]["name"] for step in json.loads(done.stdout)["steps"]]
+        self.check("instance5" not in moved, "hsqueeze does not restart the instance with always_failover", done.stdout)
+        self.cluster.gnt("gnt-instance", "modify", "-B", "always_failover=false", "instance5")
         done = self.ours("hsqueeze", f"-L{self.socket}", "-X", "--target-resources=0")
         off = self.offline_nodes()
         self.check(

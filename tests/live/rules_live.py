@@ -55,7 +55,7 @@ class Live(Sources):
         stays = [blocked.get("subject", {}).get("name") for blocked in plan["blocked"]]
         self.check(stays == ["instance1"], f"the drain says what stays: {stays}", json.dumps(plan["blocked"]))
         done = self.ours("hbal", *source, f"-C{commands}")
-        self.check(done.returncode == 0, "hbal -O node1 -E", done.stdout + done.stderr)
+        self.check(done.returncode == 3, "hbal -O node1 -E exits with 3, because an instance stays", done.stdout + done.stderr)
         self.execute(commands)
         left = sorted(name for name, node in self.places().items() if node == "node1")
         self.check(left == ["instance1"], f"and only that is left on node1: {left}")
