@@ -198,6 +198,12 @@ std::optional<std::int64_t> old_replicas(const BlockedSet& at) {
 
 }  // namespace
 
+void BlockedSet::stay_at(std::int64_t replicas, Candidates& into) const {
+  into.add_edit("stay at " + counted(replicas, "pod"),
+                {Loss::Wish, "the desired replica count is not reached"},
+                {assignment("replicas", replicas)});
+}
+
 void add_old_replicas(Candidates& into, const Input& input, const Line& block) {
   const BlockedSet at{input, block};
   const std::optional<std::int64_t> old = old_replicas(at);
@@ -211,10 +217,7 @@ void add_old_replicas(Candidates& into, const Input& input, const Line& block) {
 
   // The operator's own minimum can still cost a zone, or overfill the stores that stay.
   const std::int64_t most = std::max(replicas, *old);
-  for (std::int64_t n = replicas; n <= most; ++n)
-    into.add_edit("stay at " + counted(n, "pod"),
-                  {Loss::Wish, "the desired replica count is not reached"},
-                  {at.assignment("replicas", n)});
+  for (std::int64_t n = replicas; n <= most; ++n) at.stay_at(n, into);
   into.join_last(static_cast<std::size_t>(most - replicas + 1));
 }
 

@@ -132,6 +132,8 @@ struct BlockedSet {
       if (SetSpec* desired = wished_set(tried, c, set)) change(*desired);
     };
   }
+  /// Proposes this number of replicas instead of the desired one.
+  void stay_at(std::int64_t replicas, Candidates& into) const;
 };
 
 }  // namespace ballast::tidb

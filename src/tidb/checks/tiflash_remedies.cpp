@@ -69,9 +69,7 @@ void tiflash_remedies(Candidates& into, const Input& input, const Line& block) {
   if (at.spec == nullptr) return;
   const std::int64_t needed =
       std::ranges::max(rules, {}, &PlacementRule::count).count - left + at.spec->replicas;
-  into.add_edit("stay at " + counted(needed, "pod"),
-                {Loss::Wish, "the desired replica count is not reached"},
-                {at.assignment("replicas", needed)});
+  at.stay_at(needed, into);
 }
 
 }  // namespace ballast::tidb

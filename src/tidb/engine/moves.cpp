@@ -52,16 +52,8 @@ bool asks_for_other_nodes(const Live& live, const LiveSet& running, const SetSpe
 }
 
 bool has_local_volumes(const Live& live, const LiveSet& set) {
-  const auto is_local = [&](const LivePod& pod, const std::string& name) {
-    const Claim* claim = find_by(live.claims, claim_name(name, pod.name), &Claim::name);
-    const Volume* volume =
-        claim == nullptr ? nullptr : find_by(live.volumes, claim->volume, &Volume::name);
-    return volume != nullptr && !volume->node.empty();
-  };
-  return std::ranges::any_of(set.pods, [&](const LivePod& pod) {
-    return std::ranges::any_of(set.spec.claim_templates,
-                               [&](const std::string& name) { return is_local(pod, name); });
-  });
+  return std::ranges::any_of(
+      set.pods, [&](const LivePod& pod) { return !node_of_volumes(live, set, pod).empty(); });
 }
 
 std::optional<SetMove> move_of(const SetSpec& set, const Input& input, const Planned& planned) {

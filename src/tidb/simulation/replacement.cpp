@@ -463,14 +463,19 @@ bool needs_new_members(const Input& input) {
          std::ranges::any_of(simulation.journal.steps, is_scaling);
 }
 
-std::string home_node(const Live& live, const LiveSet& set, const LivePod& pod) {
-  if (!pod.node.empty()) return pod.node;
+std::string node_of_volumes(const Live& live, const LiveSet& set, const LivePod& pod) {
   for (const std::string& name : set.spec.claim_templates) {
     const Claim* claim = find_by(live.claims, claim_name(name, pod.name), &Claim::name);
     const Volume* volume =
         claim == nullptr ? nullptr : find_by(live.volumes, claim->volume, &Volume::name);
     if (volume != nullptr && !volume->node.empty()) return volume->node;
   }
+  return "";
+}
+
+std::string home_node(const Live& live, const LiveSet& set, const LivePod& pod) {
+  if (!pod.node.empty()) return pod.node;
+  if (std::string node = node_of_volumes(live, set, pod); !node.empty()) return node;
   const Store* store = live.store_of(set.component, pod.name);
   if (store == nullptr || store->state == StoreState::Tombstone) return "";
   return lookup(store->labels, "host", lookup(store->labels, kube::kHostLabel));

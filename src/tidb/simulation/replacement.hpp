@@ -34,4 +34,7 @@ bool needs_new_members(const Input& input);
 /// The node that has the data of the pod, even if the pod is Pending. Empty if it is not known.
 std::string home_node(const Live& live, const LiveSet& set, const LivePod& pod);
 
+/// Empty unless the pod has a local volume.
+std::string node_of_volumes(const Live& live, const LiveSet& set, const LivePod& pod);
+
 }  // namespace ballast::tidb
