@@ -139,6 +139,8 @@ struct Request {
   [[nodiscard]] bool asks() const {
     return (std::holds_alternative<Kinds>(question) || ...);
   }
+  /// The check of a saved plan also plans an edit, but needs no advice about stages.
+  [[nodiscard]] bool asks_new_edit() const { return asks<Edit>() && saved == nullptr; }
 };
 
 /// What a database shows besides the common formats of its plan.

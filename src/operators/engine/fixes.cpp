@@ -304,8 +304,7 @@ std::optional<plan::Loss> add_fixes(const Query& query, const Planner& planner, 
 
 bool blocks_later_edit(const Query& start, const Query& last_stage, const EditFacts& facts,
                        const Planner& planner) {
-  if (facts.later_edit.empty() || !start.request.asks<Edit>() || start.request.saved != nullptr)
-    return false;
+  if (facts.later_edit.empty() || !start.request.asks_new_edit()) return false;
   const auto rejects_it = [&](const Query& state) {
     const Answer answer = planner(state.with_edit({.sets = facts.later_edit}).as_trial());
     return answer && report::is_rejected(answer->plan.value());

@@ -84,7 +84,7 @@ std::vector<PlannedStage> add_fixes_and_route(const Query& query, const Planner&
   const std::optional<plan::Loss> least_loss = add_fixes(query, trials, response);
 
   std::vector<PlannedStage> route;
-  if (query.request.asks<Edit>() && query.request.saved == nullptr) {
+  if (query.request.asks_new_edit()) {
     std::erase_if(response.edit.proposals, [&](const Proposal& proposal) {
       return !proposal.has_stages() || (least_loss && least_loss <= proposal.yields_to);
     });
