@@ -214,11 +214,10 @@ class RouteSearch {
   /// was rejected. A route without a failed check has enough margin, and spares these plans. If we
   /// have added a fix, an open check does not show that margin.
   [[nodiscard]] bool ends_too_tight(const Node& end) const {
-    const auto is_doubtful = [](const RouteLeg& leg) {
-      const bool has_fix = !leg.stage->prerequisite.set.empty();
-      return leg.level >= (has_fix ? report::Level::Unchecked : report::Level::Caution);
-    };
-    return std::ranges::any_of(end.legs, is_doubtful) &&
+    const bool has_fix = std::ranges::any_of(
+        end.legs, [](const RouteLeg& leg) { return !leg.stage->prerequisite.set.empty(); });
+    const report::Level doubtful = has_fix ? report::Level::Unchecked : report::Level::Caution;
+    return std::ranges::max(mapped(end.legs, &RouteLeg::level)) >= doubtful &&
            blocks_later_edit(start_, end.query, rejected_.edit, planner_);
   }
 
