@@ -221,7 +221,7 @@ OptionTable aim_table(HbalSettings& s) {
       {"repair", "hbal", common(kTaskHeading), InPlan::Recorded,
        aim_flag<aim::Repair>(s, "--repair"), "only fix violations, with the quickest moves"},
       {"recover", "hbal", common(kTaskHeading), InPlan::Recorded,
-       aim_flag<aim::Recovery>(s, "--recover").then([&s] { use_dependencies(s); }), "after a crash: start the instances that are down, then restore the mirrors"},
+       aim_flag<aim::Recovery>(s, "--recover").then([&s] { use_dependencies(s); }), "start the instances of a crashed node, then restore the mirrors; to simulate a crash, use hcheck --what-if, not -O"},
       {"only-above", "hbal", kTaskHeading, InPlan::Recorded,
        relief_value(s), "make only the moves that bring nodes below these levels of memory, disk or cpu"},
       {"make-room", "hbal", kTaskHeading, InPlan::Recorded,

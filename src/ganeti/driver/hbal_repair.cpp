@@ -135,9 +135,9 @@ std::string recovery_headline(const Snapshot& snapshot, const Part& part, const 
   const auto names = filtered(part.nodes, is_drained, [&](NodeId id) { return cluster[id].alias; });
   if (names.empty()) return text;
   return fmt::format(
-      "{} A node that still reports its memory counts as drained: {}. To rehearse a crash, see "
-      "EXAMPLES in hbal(1).",
-      text, ballast::listed(names));
+      "{} A node that still reports its memory counts as drained: {}. To simulate a crash, use "
+      "hcheck --what-if node={}.",
+      text, ballast::listed(names), names.front());
 }
 
 std::vector<plan::Blocked> unrecovered(const Cluster& cluster, const State& after, const Part& part,

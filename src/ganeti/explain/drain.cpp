@@ -449,6 +449,15 @@ std::vector<plan::Blocked> staying_instances(const Cluster& cluster, const State
   for (const InstanceId id : part.instances) {
     if (is_left_behind(cluster, state, id)) all.push_back(teller.of(id));
   }
+  // The fix is the same for all of these instances, so only the first one gets it.
+  plan::Blocked* first = find_by(all, "no_target", &plan::Blocked::gate);
+  if (first != nullptr && !options.disk_moves) {
+    first->remedies.push_back(
+        {"omit --no-disk-moves. For a short outage, the secondaries can stay: tag the node, and "
+         "use hroller --node-tags",
+         {},
+         {}});
+  }
   return all;
 }
 

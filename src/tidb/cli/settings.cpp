@@ -128,7 +128,7 @@ cli::OptionTable database_rows(Settings& s, Options& own) {
       Option{"temporary", "drain", kStateHeading, InPlan::No, cli::field::action([] {}),
        "the nodes come back, so nothing is replaced; this is the default"}.excluding({"permanent"}),
       Option{"permanent", "plan drain kubectl", cli::common(kStateHeading), InPlan::Reapplied, permanent(s),
-       "replace the nodes' members and stores, or PD's members for an edit"}.excluding({"goal"}),
+       "replace PD members and stores, and delete their old volumes"}.excluding({"goal"}),
   };
 }
 
