@@ -462,9 +462,10 @@ std::string tightness_text(const NodeCount::Enough& enough, const HspaceSettings
   const FilledCluster& end = enough.filled;
   if (!end.cluster.has_storage) return "";
   const auto space = space_goal(end.cluster);
-  const auto full_nodes = std::ranges::count_if(whole_part(end.cluster).nodes, [&](NodeId node) {
-    return !end.cluster[node].is_offline && space->of_node(node, end.state[node]).count > 0;
-  });
+  const std::int64_t full_nodes =
+      std::ranges::count_if(whole_part(end.cluster).nodes, [&](NodeId node) {
+        return !end.cluster[node].is_offline && space->of_node(node, end.state[node]).count > 0;
+      });
   if (full_nodes == 0) return "";
   const double most = std::min<double>(kNearlyFullPercent, 100 * (1 - settings.limits.min_disk));
   return fmt::format(" Afterwards, a storage unit is at least {} % full on {}.", fixed(most, 0),

@@ -60,7 +60,7 @@ bool has_any(std::span<const Fault> faults) {
 
 std::array<std::size_t, kCriteria> order_of_criteria(RepairScope scope) {
   std::array<std::size_t, kCriteria> order{};
-  std::ranges::iota(order, std::size_t{0});
+  std::iota(order.begin(), order.end(), std::size_t{0});
   if (scope != RepairScope::Everything) {
     const auto lowest = std::ranges::find(order, std::to_underlying(Criterion::Location));
     std::rotate(lowest, lowest + 1, order.end());
