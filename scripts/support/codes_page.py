@@ -14,7 +14,7 @@ EFFECTS = {
     "": "", "routine": "", "outage": "", "qualifies": "", "unmet": "",
     "confirms": "This passes the {}.", "fails": "This fails the {}.", "existing": "This counts for the {} as a problem that existed before the change.",
     "fails-if-danger": "If this is a danger, it fails the {}.", "worsens": "This fails the {}, because the change worsens an existing problem.",
-    "cures": "The plan ends the existing problems with these codes: {names}.",
+    "cures": "The plan fixes the existing problems that are reported as {names}.",
     **dict.fromkeys(("unchecked", "unseen", "assumes", "denied", "lacks"), "The {} cannot be made."),
     "premise": "The {} cannot be made, but the verdict does not count that as an open check.",
     "doubts": "The {} cannot be made, nor can any other check that needs evidence about the cluster.",
