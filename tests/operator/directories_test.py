@@ -99,7 +99,7 @@ class Copies(unittest.TestCase):
 class Skipped(unittest.TestCase):
     def test_named_without_an_effect(self):
         others = {"README.md": "# Inputs", "notes.txt": "from Monday", "inputs.zip": b"PK\x03\x04\x00", "all.tar.gz": b"\x1f\x8b", ".hidden": "{}",
-                  "kube.json.bak": "{}", "empty.json": "", "none.json": "[]"}
+                  "kube.json.bak": "{}", "empty.txt": "", "none.json": "[]"}
         for system, foreign in (("fdb", {"stores": []}), ("v1", {"client": {}})):
             with self.subTest(system):
                 files = inputs(system)
