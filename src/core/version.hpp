@@ -6,7 +6,7 @@
 
 namespace ballast {
 
-inline constexpr std::string_view kVersion = "0.8.0";
+inline constexpr std::string_view kVersion = "0.9.0";
 /// The release of Ganeti htools whose answers the Ganeti tools give.
 inline constexpr std::string_view kReferenceVersion = "3.0.2-3";
 
