@@ -8,22 +8,11 @@ A line about stored files starts with the directory of their release, and its en
 # Recorded commands that need an upgrade step of the changelog. With it, all their results must hold.
 UPGRADED = {
     **{command: f"{command} --fail-on never" for command in (
-        "hbal -t office.data -O hv03 -E -l 3 --json", "htidb show --current stored/saved-tidb --json", "htidb status --current stored/saved-tidb --json")},
-    **{command: f"{command} {option}" for command, option in (
-        ("hsqueeze -t squeeze.data --json", "--target-resources=0"),
-        ("hfdb drain --current stored/saved-fdb --node worker-1 --format brief", "--permanent"),
-        ("htidb plan --current tidb/tidbcluster-fig3.yaml --now 2019-03-04T10:00:00Z --detailed-exit-code --json", "-f tidb/tidbcluster-fig3.yaml"))},
+        "htidb show --current stored/saved-tidb --json", "htidb status --current stored/saved-tidb --json")},
+    **{command: f"{command} --permanent" for command in ("hfdb drain --current stored/saved-fdb --node worker-1 --format brief",)},
 }
 
 CORRECTED = {
-    "current: hscan file://saved-answers *: lost: output of 16 lines*": "The remote API gives the configured memory of instances, not their current one.",
-    **{f"current: hbal -t two-tiers.data --minimize=cost --json: lost: {fact}":
-       "The plan keeps its copy, but not the four migrations that left the fullest node as it was."
-       for fact in ("code .steps[[]].action = migrate", "key .steps[[]].*.rack1-c.*", "key .steps[[]].*.rack2-a.*", "key .steps[[]].waits_for*")},
-    "current: names in the source: lost: UNKNOWN_ROLE": "An unknown role is an error instead of a warning.",
-    "current: * --no-such-option >/dev/null: lost: exit status 2": "A usage error exits with 1, so that 2 only means that there is something to do.",
-    **{f"current: names in the source: lost: {code}": "No installed program printed this code. Only the example planner for StatefulSets did."
-       for code in ("BEFORE", "CLAIMS_DELETED", "PODS_ASSUMED")},
     **{f"*-a4a716e5: {line}": "That release passed a roll during a pending restart of all pods, which its own status called unhealthy."
        for line in ("hplan check --current stored/saved-pool stored/pool.json --json: lost: exit status 0",
                     'plan pool * fails its check: All 44 steps are valid. The verdict is now "not safe"; *')},
