@@ -327,9 +327,7 @@ report::PlanCheck check_plan_from(const plan::Plan& plan, PlanScene scene, int m
   Snapshot& snapshot = scene.snapshot;
   report::PlanCheck check;
   check.fingerprint = scene.fingerprint;
-  const Continuation next =
-      continuation_of(snapshot.cluster, snapshot.state, plan,
-                      progress_of(snapshot.cluster, snapshot.state, plan, made), made);
+  const Continuation next = continuation_of(snapshot.cluster, snapshot.state, plan, made);
   const PlanProgress& progress = next.progress;
   check.drifts = plan::find_drift(plan.before, summary_without(plan, scene, progress.is_done));
   check.objects = object_drift(plan, scene, progress.is_done);

@@ -99,11 +99,6 @@ std::string nothing_made_text(const plan::Plan& plan) {
          "steps are done";
 }
 
-Continuation continue_in(Snapshot& snapshot, const plan::Plan& plan, int made) {
-  return continuation_of(snapshot.cluster, snapshot.state, plan,
-                         progress_of(snapshot.cluster, snapshot.state, plan, made), made);
-}
-
 Rest rest_after(const Continuation& next) {
   const plan::Plan& plan = next.plan;
   const std::vector<bool>& is_done = next.progress.is_done;
@@ -411,7 +406,7 @@ void set_headline(std::string_view start, const plan::Plan& saved, plan::Plan& d
 PlanOrProblems remaining_plan(const plan::Plan& plan, const PlanScene& scene, int made,
                               bool is_strict) {
   PlanScene ready = scene;
-  Continuation next = continue_in(ready.snapshot, plan, made);
+  Continuation next = continuation_of(ready.snapshot.cluster, ready.snapshot.state, plan, made);
   const Start start{ready.snapshot.cluster, ready.snapshot.state};
   PlanProgress& progress = next.progress;
   if (is_strict && !progress.problems.empty()) return std::unexpected(std::move(progress.problems));
@@ -518,7 +513,7 @@ PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int mad
   PlanOrProblems back = revert_whole_steps(plan, scene, made_steps);
 
   Snapshot scratch = scene.snapshot;
-  const Continuation next = continue_in(scratch, plan, made_steps);
+  const Continuation next = continuation_of(scratch.cluster, scratch.state, plan, made_steps);
   for (const int n : next.interrupted) {
     if (!back) {
       back.error().push_back(
@@ -539,7 +534,7 @@ std::expected<Snapshot, std::vector<plan::StepProblem>> snapshot_after(const pla
                                                                        const PlanScene& scene,
                                                                        int made) {
   Snapshot now = scene.snapshot;
-  Continuation next = continue_in(now, plan, made);
+  Continuation next = continuation_of(now.cluster, now.state, plan, made);
   if (!next.progress.problems.empty()) return std::unexpected(std::move(next.progress.problems));
   Rest rest = rest_after(next);
   PlanState state(now.cluster, now.state, scene.part.nodes, scene.force, rest.plan);

@@ -164,9 +164,8 @@ plan::Step in_place_of(const plan::Step& saved, plan::Step rest) {
 
 }  // namespace
 
-Continuation continuation_of(Cluster& cluster, State& state, const plan::Plan& plan,
-                             PlanProgress whole_steps, int made) {
-  Continuation result{plan, std::move(whole_steps)};
+Continuation continuation_of(Cluster& cluster, State& state, const plan::Plan& plan, int made) {
+  Continuation result{plan, progress_of(cluster, state, plan, made)};
   PlanProgress& progress = result.progress;
   std::map<InstanceId, std::map<std::size_t, ResolvedStep>> by_instance;
   const StepResolver resolver(cluster);

@@ -21,8 +21,7 @@ struct Continuation {
 /// Steps up to the number `made` are known to be complete. `cluster` and `state` change to what the
 /// remainders expect: a tier move accounts for its own temporary disk and its own shutdown, so that
 /// disk is removed, and the instance counts as running.
-Continuation continuation_of(Cluster& cluster, State& state, const plan::Plan& plan,
-                             PlanProgress whole_steps, int made);
+Continuation continuation_of(Cluster& cluster, State& state, const plan::Plan& plan, int made);
 
 /// Whether the instance is down although this tier move ends with its start.
 bool awaits_start(const Instance& instance, const plan::Step& step);
