@@ -41,8 +41,7 @@ void say_plan(const Cluster& cluster, const SqueezePlan& plan, const HsqueezeSet
   const bool is_verbose = settings.output.verbosity > 1;
   if (is_verbose) output.say(ganeti::cli::squeeze_candidates(cluster, plan));
   output.say(ganeti::cli::squeeze_nodes(cluster, plan, !settings.output.no_headers));
-  const auto is_short = [](const Expansion& one) { return one.shortage.has_value(); };
-  if (is_verbose && std::ranges::any_of(plan.expansions, is_short))
+  if (is_verbose && plan.has_shortage())
     output.say("Onlining all nodes will not yield enough capacity\n");
 }
 

@@ -2,6 +2,7 @@
 // The nodes that can be switched off, or must be switched on.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <utility>
@@ -64,6 +65,11 @@ struct SqueezePlan {
   bool reference_would_die = false;  ///< a mirrored instance without a secondary got in the way
 
   [[nodiscard]] bool is_idle() const { return expansions.empty() && to_power_off.empty(); }
+  /// Whether some group lacks capacity even with all of its standby nodes.
+  [[nodiscard]] bool has_shortage() const {
+    return std::ranges::any_of(expansions,
+                               [](const Expansion& one) { return one.shortage.has_value(); });
+  }
 };
 
 SqueezePlan plan_squeeze(const Cluster& cluster, const State& state, const SqueezeOptions& options);

@@ -171,13 +171,11 @@ std::string in_groups(const Cluster& cluster, std::string text, const std::vecto
 std::string expansion_headline(const SqueezePlan& found, std::size_t moves) {
   const auto full = mapped(found.expansions, [](const Expansion& one) { return one.cause.node; });
   const bool powers_on = !found.to_power_on.empty();
-  const bool stays_short = std::ranges::any_of(
-      found.expansions, [](const Expansion& one) { return one.shortage.has_value(); });
   std::string text =
       powers_on ? in_groups(found.cluster, "Power on " + counted(found.to_power_on.size(), "node"),
                             found.to_power_on)
                 : in_groups(found.cluster, "The free capacity is too low", full) +
-                      (stays_short ? ", and there is no standby node to power on" : "");
+                      (found.has_shortage() ? ", and there is no standby node to power on" : "");
   if (moves > 0)
     text += (powers_on ? ", then rebalance with " : ". Rebalance with ") + counted(moves, "move");
   return text + ".";
