@@ -44,8 +44,7 @@ ballast_script_test(kubernetes/roll-faults-fdb kubernetes kubernetes/roll_faults
 ballast_script_test(kubernetes/roll-records kubernetes kubernetes/roll_records_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(kubernetes/roll-stops kubernetes kubernetes/roll_stops_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(kubernetes/drainers kubernetes kubernetes/drainers_test.py --bin "${CMAKE_BINARY_DIR}/bin")
-set_tests_properties(kubernetes/roll kubernetes/roll-stops kubernetes/roll-faults-tidb kubernetes/roll-faults-fdb kubernetes/roll-records
-  PROPERTIES TIMEOUT 1200)
+set_tests_properties(kubernetes/roll kubernetes/roll-stops PROPERTIES TIMEOUT 1200)
 # Skips unless BALLAST_TIDB_OPERATOR names the operator's program.
 ballast_script_test(kubernetes/operator kubernetes kubernetes/operator_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 set_tests_properties(kubernetes/operator PROPERTIES TIMEOUT 1800 PROCESSORS 2)
