@@ -17,6 +17,8 @@
 namespace ballast {
 
 std::size_t utf8_sequence_length(std::string_view text) {
+  if (!text.empty() && static_cast<unsigned char>(text.front()) < 0x80) return 1;
+
   constexpr std::size_t kLongestSequence = 4;
   text = text.substr(0, kLongestSequence);
   auto next = text.begin();
