@@ -556,7 +556,7 @@ query() {
   program=$!
   {
     while [ "$limit" -gt 0 ] && [ -d "$work" ]; do
-      command -p sleep 1 || :
+      command -p sleep 1 2>/dev/null || : # It outlives the timer, and must not hold a pipe open.
       limit=$((limit - 1))
     done
     echo "$1 did not respond in time" >&2
