@@ -162,7 +162,7 @@ int print_plan(plan::Plan plan, const PlanOutput& output, std::string_view tool,
   // The moves of a Ganeti plan carry their times, so a resumed plan needs no rate.
   const bool is_outdated = output.parallel > 0 || !plan.totals.seconds_at_least;
   if (output.rate_mib || (is_outdated && !has_operator(plan.system) && plan::is_paced(plan)))
-    plan::estimate_time(plan, {output.rate_mib, parallel});
+    plan::estimate_time(plan, {output.rate_mib ? output.rate_mib : recorded_rate(plan), parallel});
   const PlanStyle style{!output.file && is_colour_wanted(), output.verbose, output.summary,
                         policy_of(output).fail_on};
   const int status = write_output(display_plan(plan, output.format, style), output, tool, streams);

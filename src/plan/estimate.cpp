@@ -175,6 +175,12 @@ std::int64_t parallel_copies(const Plan& plan) {
   return count == nullptr ? 0 : std::max<std::int64_t>(0, *count);
 }
 
+std::optional<double> recorded_rate(const Plan& plan) {
+  const Value* option = plan.system == System::Ganeti ? plan.options.find("rate") : nullptr;
+  const auto* rate = option == nullptr ? nullptr : option->get<double>();
+  return rate != nullptr && *rate > 0 ? std::optional(*rate) : std::nullopt;
+}
+
 std::int64_t earliest_seconds(const Step& step) {
   return number_fact(step, "after_seconds").value_or(0);
 }
@@ -226,6 +232,8 @@ void estimate_time(Plan& plan, const Transfer& transfer) {
     total = schedule(tasks, transfer.parallel);
     plan.options.set("parallel", transfer.parallel);
   }
+  if (transfer.rate_mib && plan.system == System::Ganeti)
+    plan.options.set("rate", *transfer.rate_mib);
   // Some copies belong to no step: a rebalance after the last.
   total = std::max(total, copy_seconds(plan.totals.bytes, transfer) / parallel);
   if (transfer.rate_mib || total > 0) plan.totals.seconds_at_least = whole(total);

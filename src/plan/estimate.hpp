@@ -37,6 +37,8 @@ double schedule(std::vector<Task>& tasks, std::int64_t parallel);
 std::vector<Task> tasks_of(const Plan& plan, const std::function<double(const Step&)>& seconds_of);
 /// The option "parallel" of a Ganeti plan, which marks it as running by dependencies, or else 0.
 std::int64_t parallel_copies(const Plan& plan);
+/// The option "rate" of a Ganeti plan, in MiB/s.
+std::optional<double> recorded_rate(const Plan& plan);
 
 /// Seconds from the plan's clock on, before which its operator cannot come to the step; 0 where the
 /// planner does not say ("after_seconds" among the system's own facts).
