@@ -130,6 +130,7 @@ class Planner {
                              const std::vector<NodeId>& targets, std::vector<NotThere>& tried) {
       const InstanceId i = single.all.front();
       return std::ranges::any_of(targets, [&](NodeId to) {
+        if (to == scene.placement(i).primary) return false;
         auto no = scene.move_secondary(i, to);
         return is_moved(no ? std::optional(NotThere{to, i, no}) : std::nullopt, tried);
       });

@@ -3,6 +3,7 @@
 #include "ganeti/maintenance/reboot_scene.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <map>
 #include <set>
 
@@ -140,8 +141,7 @@ MaybeRefusal RebootScene::move_primary(InstanceId instance, NodeId to, bool is_j
 
 MaybeRefusal RebootScene::move_secondary(InstanceId instance, NodeId to) {
   const InstanceRef moved = ref(instance);
-  if (to == moved.placement.primary)
-    return Refusal{FailReason::Internal, Rule::Internal, to, -1, {}, 0, 0};
+  assert(to != moved.placement.primary);
   if (auto no = unknown_unit(moved, to)) return no;
   ChangedState target = copy_of(to);
   if (auto no =
