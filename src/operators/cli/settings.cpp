@@ -48,9 +48,8 @@ cli::Option goals(Settings& s) {
   return cli::field::parsed(s.goals, "GOAL", "none", read);
 }
 
-/// The command line may repeat it, but a variable or a key of the configuration file is one name.
 cli::Option input_files(std::vector<std::string>& into) {
-  return cli::field::texts(into, "FILE", "file").as_list(cli::ListKind::None);
+  return cli::field::texts(into, "FILE", "file");
 }
 
 Option gate_option(OutputOptions& output, const SubcommandRoles& roles) {
