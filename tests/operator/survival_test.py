@@ -63,6 +63,21 @@ class Tidb(Clusters):
         for replicas, verdict in ((3, "safe"), (5, "caution")):
             self.expect(self.ask(self.write(zones=1, replicas=replicas, voters=5, servers=3), "plan", "--set=tidb.replicas=2"), verdict)
 
+    def test_space_to_restore_a_host(self):
+        """Two stores are left in each zone, so one of them must be able to hold the data of both."""
+        for fill, lacks_space in ((0.2, False), (0.35, True)):
+            plan = self.ask(self.write(domain="zone", hosts=9, data_pods=9, fill=fill), "plan", "--set=tikv.replicas=6")
+            self.expect(plan, "safe")
+            self.assertEqual("W-RESTORE-SPACE" in warnings(plan), lacks_space)
+
+    def test_smaller_disks_must_restore_a_host_too(self):
+        for size, lacks_space in (("500Gi", False), ("250Gi", True)):
+            stages = "--set=+new.tikv.replicas=6", f"--set=new.tikv.requests.storage={size}", "--then", "--set=tikv.replicas=0"
+            self.assertEqual("W-RESTORE-SPACE" in warnings(self.ask(self.write(domain="zone", spares=6), "plan", *stages)), lacks_space)
+
+    def test_a_shortage_of_today_is_not_that_of_the_change(self):
+        self.assertNotIn("W-RESTORE-SPACE", warnings(self.ask(self.write(domain="zone", fill=0.5), "plan", "--set=tidb.replicas=3")))
+
     def test_unknown_zones_leave_a_check_open(self):
         self.expect(self.ask(self.write(domain="zone", voters=5), "plan", "--set=pd.replicas=4"), "unsafe", "W-PD-ISOLATION-LOST")
         self.expect(self.ask(self.write(without="nodes", domain="zone", voters=5), "plan", "--set=pd.replicas=4"), "unchecked", "A-SURVIVAL")

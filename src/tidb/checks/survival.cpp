@@ -53,6 +53,24 @@ void fold_new_servers(const Live& before, Live& after) {
   }
 }
 
+/// survival_of() ignores the free space, so this judges the stores as they are.
+void check_space_to_restore(const Input& before, const Input& after, plan::Plan& plan) {
+  const auto end = resilience_of(after).headroom;
+  // Stores that cannot hold the data even without a failure have findings of their own.
+  if (!plan.blocked.empty() || !end || !end->has_spare || end->healed >= 1 || end->intact < 1)
+    return;
+  const auto start = resilience_of(before).headroom;
+  if (!start || !start->has_spare || start->healed < 1) return;
+
+  plan.warnings.push_back(
+      {"W-RESTORE-SPACE",
+       plan::Severity::Warning,
+       "afterwards, the stores lack the space to restore the replicas of a failed host, so its "
+       "Regions would lack a replica until it returns. Keep more stores, or larger volumes",
+       {},
+       {"", "tikv", ""}});
+}
+
 }  // namespace
 
 operators::Survival survival_of(const Input& before, const Input& after) {
@@ -112,6 +130,7 @@ void add_survival(const Input& before, const Input& after, plan::Plan& plan) {
     if (change.component == "tikv" && std::ranges::any_of(plan.warnings, is_of_stores)) change = {};
   }
   judge_survival(survival, plan);
+  check_space_to_restore(before, after, plan);
 
   // To run in too few zones is a choice, which matters only to a plan for PD.
   const operators::SurvivalChange* pd =
