@@ -644,8 +644,9 @@ struct Tally {
     if (phases.size() == 1) return "";
     if (names.size() == 1 || mentions == phases.size() * names.size())
       return fmt::format(", {} times", phases.size());
-    return phases.size() == mentions ? ", one at a time"
-                                     : fmt::format(", in {} rounds", phases.size());
+    if (phases.size() != mentions) return fmt::format(", in {} rounds", phases.size());
+    return mentions == names.size() ? ", one at a time"
+                                    : fmt::format(", one at a time, {} times in all", mentions);
   }
 };
 
