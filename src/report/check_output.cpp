@@ -17,6 +17,7 @@
 #include "plan/match.hpp"
 #include "plan/new_groups.hpp"
 #include "report/formats.hpp"
+#include "report/number_runs.hpp"
 #include "report/text/summary.hpp"
 #include "report/text/words.hpp"
 #include "report/verdict/causes.hpp"
@@ -116,9 +117,9 @@ std::string problems_to_text(const plan::Plan& plan,
 
 std::string sync_unknown_text(const std::vector<int>& steps) {
   return fmt::format(
-      "a snapshot does not show whether the disks copied in {} {} of the saved plan are in sync; "
+      "a snapshot does not show whether the disks copied in {} of the saved plan are in sync; "
       "to find out, run hplan check -L on the master",
-      of_count(steps.size(), "step", "steps"), fmt::join(steps, ", "));
+      number_runs("step", steps));
 }
 
 std::string check_summary(const plan::Plan& plan, const PlanCheck& check) {
@@ -139,11 +140,10 @@ std::string check_summary(const plan::Plan& plan, const PlanCheck& check) {
   if (check.made.empty())
     return fmt::format("{} of {} {}.", failed, counted(all, "step"), do_not_hold);
   // An operator's steps may also have become needless.
-  std::string text =
-      fmt::format("{} of {} {} done{} ({} {})", check.made.size(), counted(all, "step"),
-                  of_count(check.made.size(), "is", "are"),
-                  plan::has_operator(plan.system) ? " or no longer needed" : "",
-                  of_count(check.made.size(), "step", "steps"), fmt::join(check.made, ", "));
+  std::string text = fmt::format("{} of {} {} done{} ({})", check.made.size(), counted(all, "step"),
+                                 of_count(check.made.size(), "is", "are"),
+                                 plan::has_operator(plan.system) ? " or no longer needed" : "",
+                                 number_runs("step", check.made));
   if (hold > 0) text += fmt::format("; {} {} valid", hold, of_count(hold, "is", "are"));
   if (failed > 0) text += fmt::format("; {} {}", failed, do_not_hold);
   return fmt::format("{}{}.", text, elsewhere);

@@ -15,6 +15,7 @@
 #include "plan/effects.hpp"
 #include "plan/replay.hpp"
 #include "plan/select.hpp"
+#include "report/number_runs.hpp"
 #include "report/verdict/causes.hpp"
 #include "report/verdict/verdict.hpp"
 
@@ -119,9 +120,11 @@ Rest rest_after(const Continuation& next) {
   const std::string none =
       next.interrupted.empty() ? nothing_made_text(plan) : "no step is complete yet";
   rest.plan.notes.push_back(
-      {"RESUMED", rest.done.empty() ? none
-                                    : fmt::format("these steps of the saved plan are done: {}{}",
-                                                  fmt::join(rest.done, ", "), renumbered)});
+      {"RESUMED",
+       rest.done.empty()
+           ? none
+           : fmt::format("{} of the saved plan {} done{}", report::number_runs("step", rest.done),
+                         of_count(rest.done.size(), "is", "are"), renumbered)});
   return rest;
 }
 

@@ -9,6 +9,7 @@
 #include "core/contains.hpp"
 #include "core/find.hpp"
 #include "core/strings.hpp"
+#include "report/number_runs.hpp"
 #include "report/text/summary.hpp"
 #include "report/text/words.hpp"
 #include "report/verdict/checks.hpp"
@@ -317,23 +318,36 @@ std::vector<Mention> mentions_outside_stages(const plan::Plan& procedure) {
                   [&](const Mention& mention) { return !codes.contains(mention.code); });
 }
 
+/// Names every stage that has the finding, so that the verdict states it only once.
+std::string stage_suffix(std::span<const Review> stages, const Check& finding) {
+  const auto is_same = [&](const Check& check) {
+    return std::tie(check.code, check.result, check.text, check.is_preexisting) ==
+           std::tie(finding.code, finding.result, finding.text, finding.is_preexisting);
+  };
+  std::vector<int> numbers;
+  for (std::size_t i = 0; i < stages.size(); ++i) {
+    if (std::ranges::any_of(stages[i].checks, is_same)) numbers.push_back(static_cast<int>(i) + 1);
+  }
+  return fmt::format(" ({})", number_runs("stage", numbers));
+}
+
 /// Each stage is judged alone, so that a later one can neither confirm nor cure an earlier one.
 Review reviewed_in_stages(const plan::Plan& procedure) {
   Review review;
   std::vector<Check> results;
-  int number = 0;
-  for (const plan::Plan& stage : procedure.stages) {
-    Review own = review_of(stage);
-    const std::string suffix = fmt::format(" (stage {})", ++number);
-    for (Check& check : own.checks) {
+  const std::vector<Review> stages =
+      mapped(procedure.stages, [](const plan::Plan& stage) { return review_of(stage); });
+  for (const Review& own : stages) {
+    for (Check check : own.checks) {
+      const std::string suffix = stage_suffix(stages, check);
       if (check.result != CheckResult::NotChecked && !check.is_preexisting) check.text += suffix;
       if (!check.moment.empty()) check.moment += suffix;
       if (!check.brief.empty()) check.brief += suffix;
       // What one stage passes, such as "no pod is restarted", need not be true of the others.
       if (check.result == CheckResult::Passed) check.is_implied = true;
       if (check.if_scheduled) check.if_scheduled = "";
+      results.push_back(std::move(check));
     }
-    append_all(results, own.checks);
     append_all(review.by_cause, own.by_cause);
     if (review.premise.empty()) review.premise = own.premise;
     review.level = std::max(review.level, own.level);
