@@ -113,6 +113,13 @@ class Replacement(unittest.TestCase):
         self.assertGreaterEqual(found["totals"]["bytes"], 600 << 30)
         self.assertLess(forecast(found)["after"]["fullest_store"]["percent"], 15)
 
+    def test_the_outline_agrees_with_the_total(self):
+        """Two of the spare pods are replaced too."""
+        edit = "--set=tikv.requests.storage=400Gi", "--set=enablePVCReplace=true", "--set=tikv.spareVolReplaceReplicas=3"
+        text = harness.run("htidb", "plan", harness.ROOT / "data/tidb/billing", *edit).stdout
+        self.assertIn("Add 9 pods, one at a time, 11 times in all", text)
+        self.assertIn("11 pods to add", text)
+
     def test_a_store_cannot_drain_into_its_own_successor(self):
         files = site(zoned("abc"))
         # With luck, each new pod starts in the zone of the next old one.
