@@ -38,6 +38,9 @@ endif()
 if(BALLAST_WERROR)
   target_compile_options(ballast_options INTERFACE -Werror)
 endif()
+if(BALLAST_QUICK_BUILD)
+  target_compile_options(ballast_options INTERFACE -Og)
+endif()
 if(BALLAST_ASSERTIONS OR BALLAST_QUICK_BUILD)
   target_compile_options(ballast_options INTERFACE -UNDEBUG)
 endif()
@@ -93,11 +96,3 @@ if(BALLAST_QUICK_BUILD AND PROJECT_IS_TOP_LEVEL)
     target_link_options(ballast_options INTERFACE -fuse-ld=mold LINKER:--build-id=none)  # Computing the ID takes a quarter of the time.
   endif()
 endif()
-
-# ballast_cold(TARGET): a program that leaves its work to the libraries. In a quick build, its compile time matters more than its speed.
-# GCC compiles faster with -Og than with -O0.
-function(ballast_cold target)
-  if(BALLAST_QUICK_BUILD)
-    target_compile_options(${target} PRIVATE -Og)
-  endif()
-endfunction()

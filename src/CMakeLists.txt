@@ -1,4 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
+include(units)
+
 # Each module, with the modules and outside libraries that it may use. tests/support/check_includes.py reads this table. A search links no JSON,
 # YAML or option library, so it cannot parse or print.
 ballast_library(core core fmt::fmt range-v3::range-v3)

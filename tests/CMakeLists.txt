@@ -60,7 +60,6 @@ function(ballast_properties group libraries)
   ballast_generated_source(properties_${group} properties_${group} "${code}")
   ballast_join(properties_${group} properties_${group} ISOLATED SOURCES ${sources})
   target_link_libraries(properties_${group} PRIVATE ${libraries} test_support)
-  ballast_cold(properties_${group})
 endfunction()
 include("${CMAKE_CURRENT_SOURCE_DIR}/property/list.cmake" OPTIONAL)
 

@@ -19,5 +19,4 @@ target_compile_options(private_headers PRIVATE -O0 -g0)
 
 add_executable(ask_library api/ask_library.cpp)
 target_link_libraries(ask_library PRIVATE Ballast::ganeti Ballast::fdb Ballast::tidb ballast_options)
-ballast_cold(ask_library)
 ballast_script_test(api/agreement api api/agreement_test.py --bin "${CMAKE_BINARY_DIR}/bin")

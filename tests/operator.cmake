@@ -90,6 +90,5 @@ ballast_script_test(operator/evidence operator operator/evidence_test.py --bin "
 
 add_executable(list_rules operator/list_rules.cpp)
 target_link_libraries(list_rules PRIVATE ballast_fdb_cli ballast_tidb_cli ballast_options)
-ballast_cold(list_rules)
 add_custom_target(rules DEPENDS list_rules hfdb htidb)
 ballast_script_test(operator/rules operator operator/rules_test.py --bin "${CMAKE_BINARY_DIR}/bin")

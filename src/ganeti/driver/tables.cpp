@@ -13,6 +13,7 @@
 #include "core/terminal_layout.hpp"
 #include "core/terminal_text.hpp"
 #include "ganeti/model/lookup.hpp"
+#include "ganeti/model/messages.hpp"
 #include "ganeti/model/move.hpp"
 #include "ganeti/score/metrics.hpp"
 
@@ -450,12 +451,6 @@ std::string unit_table(const Cluster& cluster, const State& state, std::span<con
 
 namespace {
 
-std::string place_text(const Cluster& cluster, const Placement& placement) {
-  std::string text = cluster[placement.primary].alias;
-  if (!placement.secondary.is_none()) text += ":" + cluster[placement.secondary].alias;
-  return text;
-}
-
 constexpr std::string_view kCheckLine = "  check";
 
 constexpr std::string_view kScriptHead =
@@ -483,8 +478,8 @@ std::string StepLines::line(const BalanceStep& step, std::size_t number) const {
   const std::size_t place_width = 2 * node_width_ + 1;
   return fmt::format("  {}. {} {} => {} {} a={}", pad_left(std::to_string(number), 3),
                      pad_right(cluster_[step.instance].alias, instance_width_),
-                     pad_right(place_text(cluster_, step.before), place_width),
-                     pad_right(place_text(cluster_, step.after), place_width),
+                     pad_right(place_aliases(cluster_, step.before), place_width),
+                     pad_right(place_aliases(cluster_, step.after), place_width),
                      pad_left(fixed(step.score, 8), 12),
                      moves_text(cluster_, step.move, step.after));
 }

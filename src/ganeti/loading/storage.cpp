@@ -170,9 +170,9 @@ void set_storage(Snapshot& snapshot, const PipelineOptions& options) {
 namespace {
 
 using NameList = std::vector<std::string>;
-using Lines = std::vector<std::string>;
+using Warnings = std::vector<std::string>;
 
-void warn_unknown_types(const Cluster& cluster, Lines& lines) {
+void warn_unknown_types(const Cluster& cluster, Warnings& lines) {
   std::set<std::string> types;
   for (const StorageKey& key : cluster.storage_keys) {
     if (!is_known_storage_type(key.type)) types.insert(key.type);
@@ -181,7 +181,7 @@ void warn_unknown_types(const Cluster& cluster, Lines& lines) {
     lines.push_back("storage type " + quoted(type) + " is unknown and is left unchanged");
 }
 
-void warn_missing_field(const Cluster& cluster, Lines& lines) {
+void warn_missing_field(const Cluster& cluster, Warnings& lines) {
   std::string names;
   for (const Node& node : cluster.nodes) {
     if (!node.is_offline && !node.storage_told) names += (names.empty() ? "" : ", ") + node.name;
@@ -191,7 +191,7 @@ void warn_missing_field(const Cluster& cluster, Lines& lines) {
                     names);
 }
 
-void warn_different_parameters(const Cluster& cluster, Lines& lines) {
+void warn_different_parameters(const Cluster& cluster, Warnings& lines) {
   std::map<StorageKeyId, const std::vector<std::string>*> first;
   std::set<StorageKeyId> differ;
   for (const Node& node : cluster.nodes) {
@@ -215,7 +215,7 @@ std::optional<bool> exclusive_flag(const StorageKey& key, const StorageUnit& uni
   return std::nullopt;
 }
 
-void warn_exclusive_flags(const Cluster& cluster, Lines& lines) {
+void warn_exclusive_flags(const Cluster& cluster, Warnings& lines) {
   NameList names;
   for (const Node& node : cluster.nodes) {
     for (const StorageUnit& unit : node.units) {
@@ -231,7 +231,7 @@ void warn_exclusive_flags(const Cluster& cluster, Lines& lines) {
       listed(names));
 }
 
-void warn_volume_groups(const Snapshot& snapshot, Lines& lines) {
+void warn_volume_groups(const Snapshot& snapshot, Warnings& lines) {
   const Cluster& cluster = snapshot.cluster;
   NameList names;
   for (const NodeId id : node_ids(cluster)) {
@@ -249,7 +249,7 @@ void warn_volume_groups(const Snapshot& snapshot, Lines& lines) {
       listed(names));
 }
 
-void warn_disk_sums(const Cluster& cluster, Lines& lines) {
+void warn_disk_sums(const Cluster& cluster, Warnings& lines) {
   NameList names;
   for (const Instance& instance : cluster.instances) {
     if (const auto sum = contradicting_disk_sum(instance))
@@ -261,7 +261,7 @@ void warn_disk_sums(const Cluster& cluster, Lines& lines) {
                     listed(names));
 }
 
-void warn_unknown_units(const Cluster& cluster, Lines& lines) {
+void warn_unknown_units(const Cluster& cluster, Warnings& lines) {
   NameList names;
   for (const Instance& instance : cluster.instances) {
     if (instance.is_unit_unknown) names.push_back(instance.name);
@@ -273,7 +273,7 @@ void warn_unknown_units(const Cluster& cluster, Lines& lines) {
       listed(names));
 }
 
-void warn_missing_units(const Snapshot& snapshot, Lines& lines) {
+void warn_missing_units(const Snapshot& snapshot, Warnings& lines) {
   const Cluster& cluster = snapshot.cluster;
   const auto lacks = [&](NodeId node, const Disk& disk) {
     return !node.is_none() && !cluster[node].is_offline && !cluster[node].units.empty() &&
@@ -296,7 +296,7 @@ void warn_missing_units(const Snapshot& snapshot, Lines& lines) {
 }
 
 /// Free space plus what the instances on the node take must not be above the total.
-void warn_overfull(const Snapshot& snapshot, Lines& lines) {
+void warn_overfull(const Snapshot& snapshot, Warnings& lines) {
   const Cluster& cluster = snapshot.cluster;
   std::vector<std::vector<Capacity>> filled;
   for (const NodeState& state : snapshot.state.nodes) filled.push_back(state.capacities);
@@ -330,7 +330,7 @@ void warn_overfull(const Snapshot& snapshot, Lines& lines) {
 }  // namespace
 
 std::vector<std::string> storage_warnings(const Snapshot& snapshot) {
-  Lines lines;
+  Warnings lines;
   warn_unknown_types(snapshot.cluster, lines);
   warn_missing_field(snapshot.cluster, lines);
   warn_different_parameters(snapshot.cluster, lines);

@@ -79,7 +79,7 @@ void number_jobs(Scene& scene, const std::vector<std::vector<std::size_t>>& job_
   }
 }
 
-std::string headline_of(const plan::Plan& plan) {
+std::string headline_of_moves(const plan::Plan& plan) {
   const Value* group = plan.cluster.find("group");
   const auto* name = group == nullptr ? nullptr : group->get<std::string>();
   const std::string where = name == nullptr ? "" : " in node group " + *name;
@@ -104,8 +104,8 @@ plan::Totals totals_of(const Cluster& cluster, const std::vector<BalanceStep>& s
 
 /// Units that have a figure before and after: one whose last nodes are switched off has none then,
 /// and the units behind it move up.
-std::vector<plan::MetricRow> unit_rows(const Cluster& cluster, const ScoreDetail& before,
-                                       const ScoreDetail& after, bool is_forth) {
+std::vector<plan::MetricRow> unit_metrics(const Cluster& cluster, const ScoreDetail& before,
+                                          const ScoreDetail& after, bool is_forth) {
   const auto figure = is_forth ? &UnitDeviation::forth_deviation : &UnitDeviation::deviation;
   std::vector<plan::MetricRow> rows;
   for (const UnitDeviation& old : before.units) {
@@ -130,7 +130,7 @@ plan::Score plan_score(const Cluster& cluster, const ScoreDetail& before, const 
                         before.values[m],
                         after.values[m],
                         {}};
-    if (is_storage(m)) row.units = unit_rows(cluster, before, after, kMetrics[m].is_forth);
+    if (is_storage(m)) row.units = unit_metrics(cluster, before, after, kMetrics[m].is_forth);
     score.metrics.push_back(std::move(row));
   }
   return score;
@@ -167,7 +167,7 @@ plan::Plan balance_plan(const Cluster& cluster, const State& before, const Part&
                           score_detail(cluster, result.state, part.nodes), result.lower_bound);
   plan.steps = balance_steps(cluster, before, part, result.steps, job_sets);
   plan.totals = totals_of(cluster, result.steps, job_sets.size());
-  plan.headline = headline_of(plan);
+  plan.headline = headline_of_moves(plan);
   // Whoever prints the plan replays it; here the states between the steps are only looked at.
   (void)fill_states(plan, cluster, before, part, ignore_soft_errors);
   return plan;
@@ -180,7 +180,9 @@ Value gauge(std::int64_t free, std::int64_t total) {
   return Value::map().set("used", total - free).set("total", total);
 }
 
-std::int64_t bytes_of(double mib) { return std::llround(mib * static_cast<double>(kBytesPerMib)); }
+std::int64_t rounded_bytes(double mib) {
+  return std::llround(mib * static_cast<double>(kBytesPerMib));
+}
 
 Value storage_of(const Cluster& cluster, const Node& node, const NodeState& state) {
   Value units = Value::map();
@@ -199,7 +201,7 @@ Value node_figures(const Cluster& cluster, NodeId id, const NodeState& state) {
   if (!node.is_vm_capable) figures.set("vm_capable", false);
   if (node.is_offline && node.is_vm_capable) figures.set("offline", true);
   const std::int64_t free_mib = node.is_vm_capable ? unallocated_mem(node, state) : 0;
-  figures.set("memory_bytes", gauge(free_mib * kBytesPerMib, bytes_of(node.total_mem)));
+  figures.set("memory_bytes", gauge(free_mib * kBytesPerMib, rounded_bytes(node.total_mem)));
   figures.set("memory_reserved_bytes", state.reserved_mem * kBytesPerMib);
   const DiskSpace disk = disk_space(node, state);
   figures.set("disk_bytes", gauge(disk.free_mib * kBytesPerMib, disk.total_mib * kBytesPerMib));

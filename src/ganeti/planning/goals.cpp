@@ -38,7 +38,7 @@ void for_each_broken(const limits::Host& host, bool of_steps, const Visit& visit
   });
 }
 
-std::string breach_text(const limits::Limit& limit, const limits::Host& host) {
+std::string limit_text(const limits::Limit& limit, const limits::Host& host) {
   const Node& node = host.node;
   const NodeState& state = host.state;
   const std::int64_t free = unallocated_mem(node, state);
@@ -65,7 +65,7 @@ std::string breach_text(const limits::Limit& limit, const limits::Host& host) {
 std::string first_breach_text(const limits::Host& host, bool of_steps) {
   std::string text;
   for_each_broken(host, of_steps, [&](const limits::Limit& limit) {
-    if (text.empty()) text = breach_text(limit, host);
+    if (text.empty()) text = limit_text(limit, host);
   });
   return text;
 }
@@ -496,8 +496,7 @@ Violations exceeded_limits(const Cluster& cluster, const State& state, const Par
     const limits::Host host(cluster, node, state[node]);
     for_each_broken(host, false, [&](const limits::Limit& limit) {
       if ((limit.rule == Rule::NPlusOne) == OfMemory)
-        found.push_back(
-            {node, "a violation of " + breach_text(limit, host), -limit.headroom(host)});
+        found.push_back({node, "a violation of " + limit_text(limit, host), -limit.headroom(host)});
     });
   }
   return found;

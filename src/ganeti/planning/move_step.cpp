@@ -303,14 +303,14 @@ std::string reason_text(const Cluster& cluster, const StepReason& reason) {
 
 namespace {
 
-struct Affected {
+struct AffectedSteps {
   std::vector<int> steps;
   std::vector<std::string> instances;
 };
 
 template <class Predicate>
-Affected affected_by(const plan::Plan& plan, Predicate is_affected) {
-  Affected affected;
+AffectedSteps affected_by(const plan::Plan& plan, Predicate is_affected) {
+  AffectedSteps affected;
   for (const plan::Step& step : plan.steps) {
     if (!is_affected(step)) continue;
     affected.steps.push_back(step.n);
@@ -320,7 +320,7 @@ Affected affected_by(const plan::Plan& plan, Predicate is_affected) {
 }
 
 void warn_of_failovers(const Node& node, plan::Plan& plan) {
-  const Affected moved = affected_by(plan, [&](const plan::Step& step) {
+  const AffectedSteps moved = affected_by(plan, [&](const plan::Step& step) {
     const Value* primary = step.from.find("primary");
     return primary != nullptr && *primary == Value(node.name);
   });
@@ -335,7 +335,7 @@ void warn_of_failovers(const Node& node, plan::Plan& plan) {
        {"node", node.name, ""}});
 }
 
-void warn_of_copies(const Node& node, const Affected& copied, plan::Plan& plan) {
+void warn_of_copies(const Node& node, const AffectedSteps& copied, plan::Plan& plan) {
   if (copied.steps.empty()) return;
   plan.warnings.push_back(
       {"SOURCE_DOWN",
@@ -353,7 +353,7 @@ void check_offline_sources(const Cluster& cluster, plan::Plan& plan) {
   std::vector<std::string> assumed_up;
   for (const Node& node : cluster.nodes) {
     if (!node.is_offline || node.is_drained) continue;
-    const Affected copied = affected_by(plan, [&](const plan::Step& step) {
+    const AffectedSteps copied = affected_by(plan, [&](const plan::Step& step) {
       return contains(step.cost.links, node.name, &plan::Link::from);
     });
     if (is_down(node)) {
