@@ -22,6 +22,7 @@ set(BALLAST_SANITIZE "" CACHE STRING "Value of -fsanitize=, empty for none")
 list(PREPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(GNUInstallDirs)
 include(options)    # the target that carries standard, warnings, sanitizers
+include(jobs)       # how many compilers fit into the memory
 include(runtime)    # where the programs find the C++ runtime
 include(unity)      # how sources are compiled together
 include(libraries)  # one library per module, and who may use whom

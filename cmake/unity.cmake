@@ -24,6 +24,14 @@ function(ballast_join target name)
     DEPENDS ${sources} "${step}" "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/isolate.cmake" WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}" VERBATIM)
   ballast_generate_early(${target} "${unit}.state")
 
+  # The scripts estimate the time of a first build from the sizes of its units.
+  set(bytes 0)
+  foreach(source IN LISTS sources)
+    file(SIZE "${CMAKE_CURRENT_SOURCE_DIR}/${source}" size)
+    math(EXPR bytes "${bytes} + ${size}")
+  endforeach()
+  file(WRITE "${unit}.bytes" "${bytes}\n")
+
   set(parts "${unit}.cpp")
   if(BALLAST_QUICK_BUILD)
     list(APPEND parts "${unit}-edited.cpp")

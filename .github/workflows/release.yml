@@ -8,6 +8,8 @@ on:
 permissions:
   contents: read
 jobs:
+  check:
+    uses: ./.github/workflows/full.yml
   build:
     runs-on: ubuntu-latest
     # The Debian roots and the tests mount file systems.
@@ -38,7 +40,7 @@ jobs:
   # Only this job can write to the repository, and it runs none of the project's code.
   publish:
     if: github.event_name == 'push'
-    needs: build
+    needs: [check, build]
     runs-on: ubuntu-latest
     permissions:
       contents: write

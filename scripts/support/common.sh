@@ -6,6 +6,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 cd_root() { cd "$root"; }
 say() { echo "${0##*/}: $*" >&2; }
 . "$root/scripts/support/dependencies.sh"
+. "$root/scripts/support/progress.sh"
 . "$root/scripts/support/toolchain.sh"
 
 # print_header: prints the comment at the start of the script, which is its help.
@@ -44,11 +45,36 @@ configure() {
   quietly cmake "${directory[@]}" "${@/#/-D}"
 }
 
+# objects PRESET TARGET...: prints the object files of the targets, relative to the build directory.
+objects() { ninja -C "$root/build/$1" -t commands "${@:2}" | sed -n 's/.* -o \([^ ]*\.o\) -c .*/\1/p'; }
+
+# first_build_seconds PRESET TARGET...: the CPU time of the reference machine for the units that have no object yet.
+first_build_seconds() {
+  local object unit bytes=0 seconds_per_mb=200
+  ! has_settings "$1" BALLAST_QUICK_BUILD=ON || seconds_per_mb=100
+  for object in $(objects "$@"); do
+    unit=build/$1/joined/$(basename "$object" .cpp.o)
+    [[ -f build/$1/$object || ! -f $unit.bytes ]] || bytes=$((bytes + $(<"$unit.bytes")))
+  done
+  echo $((bytes * seconds_per_mb / 1000000))
+}
+
 # build PRESET [TARGET...]
 build() {
+  local jobs=${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)} seconds=0 estimate=''
   configure "$1"
-  say "building build/$1$([ -s "build/$1/.ninja_deps" ] || echo " (the first time takes some minutes)")"
-  quietly ninja -C "build/$1" -j "${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}" "${@:2}"
+  quietly ninja -C "build/$1" build.ninja
+  # The other presets have other compilers or flags, whose cost is unknown.
+  case $1 in release | optimized | seeds) seconds=$(first_build_seconds "$@") ;; esac
+  if ((seconds > 0)); then
+    local fitting
+    fitting=$(<"build/$1/compile-jobs")
+    ((jobs <= fitting)) || jobs=$fitting
+    estimate=" with $jobs at a time: about $(minutes "$seconds" "$jobs") min, unless ccache has the objects"
+  fi
+
+  say "building build/$1$estimate"
+  with_progress ninja -C "build/$1" -j "$jobs" "${@:2}"
 }
 
 # build_tests PRESET: builds everything, and sets `python` to the interpreter of the tests.
@@ -63,7 +89,7 @@ build_tests() {
 # show_warnings PRESET: prints what the compiler said about the present objects, and fails if it warned or if that is unknown.
 show_warnings() (
   cd "$root/build/$1"
-  mapfile -t logs < <(ninja -t commands all | sed -n 's/.* -o \([^ ]*\.o\) -c .*/\1.log/p')
+  mapfile -t logs < <(objects "$1" all | sed 's/$/.log/')
   if [ ${#logs[@]} -eq 0 ] || ! messages=$(cat "${logs[@]}" 2>/dev/null); then
     say "the warnings of build/$1 are unknown; they are not saved if CMAKE_CXX_COMPILER_LAUNCHER is set"
     return 1

@@ -174,7 +174,10 @@ def lint_cpp(files: list[str], lines: dict[str, list[list[int]]], build: pathlib
     flags = compiler_flags(build)
     (build / "tidy").mkdir(exist_ok=True)
     with ThreadPoolExecutor(jobs) as pool:
-        results = list(pool.map(lambda unit: tidy_unit(unit, units[unit], lines, build, flags), units))
+        results = []
+        for passes in pool.map(lambda unit: tidy_unit(unit, units[unit], lines, build, flags), units):
+            results.append(passes)
+            print(f"clang-tidy: {len(results)} of {len(units)} units done", flush=True)
     print(f"clang-tidy: {len(files)} files in {len(units)} units, of which {sum(results)} passed")
     return all(results)
 

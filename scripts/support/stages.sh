@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: BSD-2-Clause
-# Runs the stages of a long check. A failed stage does not stop the others, and the script ends with a table of all.
+# Runs the stages of a long check. Only a required stage that fails stops the others. The script ends with a table of all.
 # shellcheck shell=bash
 stage_results=$(mktemp)
 
-# stage NAME COMMAND...: records the result and the time of the command. It may run in the background.
+# stage NAME COMMAND...: records the result and the time of the command.
 stage() {
   local name=$1 result=passed times TIMEFORMAT='%R %U %S'
   shift
@@ -17,6 +17,12 @@ stage() {
 
   [ "$status" -eq 0 ] || { result=FAILED; say "stage $name failed"; }
   echo "$name $result ${times##*$'\n'}" >>"$stage_results"
+}
+
+# required_stage NAME COMMAND...: like stage, but ends the script if the command fails.
+required_stage() {
+  stage "$@"
+  ! grep -q "^$1 FAILED " "$stage_results" || exit 1
 }
 
 # The exit trap. A table of one stage would only repeat the exit status.

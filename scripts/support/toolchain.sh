@@ -28,7 +28,7 @@ from_conda_forge() {
   fi
   say "installing $1 from conda-forge in $toolchain"
   rm -rf "${toolchain:?}/$2"
-  quietly micromamba create -y -p "$toolchain/$2" -c conda-forge "${@:3}"
+  with_progress micromamba create -y -p "$toolchain/$2" -c conda-forge "${@:3}"
   mkdir -p "$toolchain/bin"
   hash -r
 }
@@ -83,7 +83,7 @@ need_python() {
   fi
   say "installing the Python packages of the tests in build/python"
   quietly python3 -m venv "$environment"
-  quietly "$environment/bin/pip" install -r "$requirements"
+  with_progress "$environment/bin/pip" install -r "$requirements"
   cp "$requirements" "$environment"
   hash -r
 }
