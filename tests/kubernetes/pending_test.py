@@ -182,7 +182,9 @@ def run_batch(server, scenarios, directory):
     for scenario in scenarios:
         scenario.set_up(server)
         scenario.plan(directory)
-    wait_for("the PVCs are bound", lambda: all(one["status"]["phase"] == "Bound" for one in server.list("PersistentVolumeClaim")), 40)
+    names = {scenario.name for scenario in scenarios}
+    wait_for("the PVCs are bound", lambda: all(
+        one["status"]["phase"] == "Bound" for one in server.list("PersistentVolumeClaim") if one["metadata"]["namespace"] in names), 40)
     carry_out(server, scenarios)
 
     messages = collections.defaultdict(list)

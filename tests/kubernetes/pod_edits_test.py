@@ -10,11 +10,9 @@ import collections
 import contextlib
 import dataclasses
 import json
-import os
 import pathlib
 import random
 import signal
-import subprocess
 import sys
 import tempfile
 
@@ -22,7 +20,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
 import operator_pods
 import pod_edits
-from server import HERE, ApiError, Server, as_list, resource
+from control_plane import running
+from server import ApiError, as_list, resource
 
 TARGETS = {"FoundationDB": ("hfdb", operator_pods.foundationdb), "TiDB v1": ("htidb", operator_pods.tidb_v1), "TiDB v2": ("htidb", operator_pods.tidb_v2)}
 REJECTIONS = {"W-INVALID-TEMPLATE", "W-LIMIT-BELOW-REQUEST", "B-INVALID-SPEC", "limit-below-request", "container-image"}
@@ -38,21 +37,12 @@ class Opinion:
 
 @contextlib.contextmanager
 def control_plane(directory):
-    cache = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache")
-    os.environ.setdefault("CONTROL_PLANE_TOOLS", str(cache / "ballast/control-plane"))
-    try:
-        started = subprocess.run([HERE / "control-plane", "up", directory], check=False)
-        if started.returncode == harness.SKIPPED:
-            harness.skip("the control plane cannot be installed; it needs micromamba and conda-forge")
-        started.check_returncode()
-        server = Server(directory, harness.OPTIONS.bin)
+    with running(directory) as server:
         # Admission looks these up, and no manifest reveals whether they exist.
-        server.create(resource("PriorityClass", "database", version="scheduling.k8s.io/v1", value=1000))
-        server.create(resource("RuntimeClass", "database", version="node.k8s.io/v1", handler="runc"))
-        server.namespace("db")
+        server.ensure(resource("PriorityClass", "database", version="scheduling.k8s.io/v1", value=1000))
+        server.ensure(resource("RuntimeClass", "database", version="node.k8s.io/v1", handler="runc"))
+        server.ensure(resource("Namespace", "db"))
         yield server
-    finally:
-        subprocess.run([HERE / "control-plane", "down", directory], check=False)
 
 
 def dry_run(server, template):

@@ -92,6 +92,14 @@ class Server:
     def create(self, item):
         return self.request("POST", self.path(item, False), item)
 
+    def ensure(self, item):
+        """Creates the object, unless an earlier test on this control plane has."""
+        try:
+            self.create(item)
+        except ApiError as error:
+            if '"reason":"AlreadyExists"' not in str(error):
+                raise
+
     def get(self, item):
         return self.request("GET", self.path(item))
 
@@ -125,7 +133,7 @@ class Server:
             texts = [(HERE / "crds.yaml").read_text()]
         crds = [crd for text in texts for crd in documents(text)]
         for crd in crds:
-            self.create(crd)
+            self.ensure(crd)
         for crd in crds:
             wait_for("the CRD is established", lambda crd=crd: any(
                 one["type"] == "Established" and one["status"] == "True" for one in self.get(crd)["status"].get("conditions") or []))
