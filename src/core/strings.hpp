@@ -53,6 +53,9 @@ constexpr std::string_view of_count(Count count, std::string_view one, std::stri
   return count == 1 ? one : many;
 }
 
+/// The text with its first ASCII letter in upper case, if it starts with one.
+std::string capitalized(std::string text);
+
 /// Words of a key: "replace_primary" is "replace primary".
 std::string key_in_words(std::string_view key);
 

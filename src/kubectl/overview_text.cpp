@@ -7,6 +7,7 @@
 
 #include "core/collect.hpp"
 #include "core/find.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
 #include "core/terminal_text.hpp"
 #include "kubectl/gate/acceptance.hpp"
@@ -138,7 +139,7 @@ std::string closing_verdict(const Options& options, const std::vector<Row>& rows
                               : (row.name_space.empty() ? "" : row.name_space + "/") + row.cluster;
   });
   const bool are_clusters = std::ranges::all_of(rows, &Row::is_cluster);
-  return fmt::format("{}: {} of {} ({}).{}", report::capitalized(label), names.size(),
+  return fmt::format("{}: {} of {} ({}).{}", capitalized(label), names.size(),
                      counted(rows.size(), are_clusters ? "cluster" : "result"), listed(names, 3),
                      closing_advice(options, worst));
 }
@@ -220,7 +221,7 @@ std::string single_text(const Options& options, const Row& row, const Words& not
   const std::string ending = joined(notes, "", paragraph);
   const std::string name = (row.name_space.empty() ? "" : row.name_space + "/") + row.cluster;
   if (!row.plan) {
-    const std::string verdict = report::capitalized(row_verdict(options, row)) + ".";
+    const std::string verdict = capitalized(row_verdict(options, row)) + ".";
     return is_markdown ? fmt::format("### {}\n\n**{}**\n{}{}", report::escaped(name), verdict,
                                      paragraph(summary_of(options, row)), ending)
                        : paragraph(name + ": " + summary_of(options, row)) + "\n" +

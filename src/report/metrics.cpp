@@ -114,11 +114,6 @@ void add_totals(const plan::Plan& plan, Metrics& metrics) {
   }
 }
 
-std::string capitalised(std::string text) {
-  text.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(text.front())));
-  return text;
-}
-
 /// One side of a figure: used and free of a gauge, or the number.
 void add_figure(const std::string& name, const FigureSection& section, const Value& value,
                 const Labels& labels, std::string_view when, Metrics& metrics) {
@@ -131,7 +126,7 @@ void add_figure(const std::string& name, const FigureSection& section, const Val
   } else if (const auto number = number_of(value)) {
     metrics.add(
         gauge_name(name + unit),
-        capitalised(section.unit.empty() ? section.title : section.figure) + std::string(when),
+        capitalized(section.unit.empty() ? section.title : section.figure) + std::string(when),
         labels, *number);
   }
 }

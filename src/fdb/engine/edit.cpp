@@ -2,6 +2,7 @@
 // The plans of an edit, of its undo, and of a spread over logical fault domains.
 #include "core/collect.hpp"
 #include "core/contains.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_text.hpp"
 #include "fdb/checks/replay.hpp"
 #include "fdb/checks/survival.hpp"
@@ -64,7 +65,7 @@ void judge_as_running(const LoadedCluster& cluster, plan::Plan& plan) {
   const std::string clause =
       edit ? "on a running cluster, the edit gets the verdict " + report::short_verdict(edit->plan)
            : "on a running cluster, the edit is invalid: " + edit.error().front().message;
-  const std::string text = report::capitalized(clause) + ".";
+  const std::string text = capitalized(clause) + ".";
 
   // A plan that is not fully checked may or may not need a review.
   const auto gravity = [](const plan::Plan& one) {

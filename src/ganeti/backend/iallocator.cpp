@@ -167,7 +167,9 @@ Result<IallocatorDocument> read_iallocator(std::string_view text,
   auto document = json::Document::parse(text);
   constexpr std::string_view kPrefix = "Parsing input IAllocator message: ";
   if (!document) {
-    return fail(std::string(kPrefix) + document.error().message, document.error().place);
+    // Ganeti's own tests look for "Invalid JSON".
+    return fail(std::string(kPrefix) + capitalized(document.error().message),
+                document.error().place);
   }
   if (const auto object = json::to_object((*document)->root()); !object) {
     return fail(std::string(kPrefix) + object.error().message);

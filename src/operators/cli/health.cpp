@@ -118,7 +118,7 @@ std::string short_report(const HealthReport& health) {
   }
   append_all(notes, with_grade(Grade::Note, Grade::Note));
   for (const std::string& note : notes)
-    text += fmt::format("{} {}.", text.ends_with('.') ? "" : ".", report::capitalized(note));
+    text += fmt::format("{} {}.", text.ends_with('.') ? "" : ".", capitalized(note));
   return text;
 }
 
@@ -147,8 +147,8 @@ void add_cluster_metrics(const report::Labels& cluster, const report::Document& 
     if (value == nullptr || value->is_null()) continue;
     auto number = static_cast<double>(*value == Value(true) ? 1 : report::number_in(*value));
     if (const auto* fraction = value->get<double>()) number = *fraction;
-    metrics.add(fmt::format("cluster_{}", figure.key),
-                report::capitalized(std::string(figure.words)), cluster, number);
+    metrics.add(fmt::format("cluster_{}", figure.key), capitalized(std::string(figure.words)),
+                cluster, number);
   }
 }
 

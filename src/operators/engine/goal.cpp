@@ -450,8 +450,7 @@ std::string goal_headline(const GoalAnswer& answer, const plan::Plan& plan) {
   if (answer.block && answer.block->code == kGoalUnreached)
     return fmt::format("No edit was found that lets {} {}.", cluster, answer.aim);
 
-  const std::string growth =
-      answer.growth.empty() ? "" : " " + report::capitalized(answer.growth) + ".";
+  const std::string growth = answer.growth.empty() ? "" : " " + capitalized(answer.growth) + ".";
   if (edit.set.empty() && edit.commands.empty() && !answer.block) {
     // Scripts search for the words with which each planner starts such a headline.
     if (report::review_of(plan).level == report::Level::Unchanged)

@@ -289,8 +289,7 @@ void check_workloads(const std::vector<kube::Workload>& workloads, plan::Plan& p
       plan.warnings.push_back(
           {obstacle.stage == kube::StartObstacle::Stage::Quota ? "U-QUOTA" : "U-ADMISSION",
            plan::Severity::Danger,
-           fmt::format("{}. {}.", report::capitalized(obstacle.text),
-                       report::capitalized(obstacle.fix)),
+           fmt::format("{}. {}.", capitalized(obstacle.text), capitalized(obstacle.fix)),
            {},
            {}});
     }

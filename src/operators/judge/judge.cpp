@@ -8,6 +8,7 @@
 
 #include "core/collect.hpp"
 #include "core/find.hpp"
+#include "core/strings.hpp"
 #include "operators/plan/wave.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/system_table.hpp"
@@ -111,7 +112,7 @@ NameSet pods_that_are_down(const Diagnosis& diagnosis) {
 // The findings in the plan.
 
 std::string with_fix(const std::string& text, const Condition& condition) {
-  return condition.fix.empty() ? text : text + ". " + report::capitalized(condition.fix);
+  return condition.fix.empty() ? text : text + ". " + capitalized(condition.fix);
 }
 
 plan::Blocked block_for(const Condition& condition) {

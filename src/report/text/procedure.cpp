@@ -3,6 +3,7 @@
 #include "core/collect.hpp"
 #include "core/contains.hpp"
 #include "core/find.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_text.hpp"
 #include "plan/changes.hpp"
 #include "report/text/text.hpp"

@@ -7,6 +7,7 @@
 
 #include "core/collect.hpp"
 #include "core/contains.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_text.hpp"
 #include "report/verdict/consequences.hpp"
 #include "report/verdict/facts.hpp"

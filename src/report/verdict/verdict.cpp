@@ -590,11 +590,6 @@ std::string joined_with_and(std::span<const std::string> parts) {
   return join(parts.first(parts.size() - 1), ", ") + " and " + parts.back();
 }
 
-std::string capitalized(std::string text) {
-  if (!text.empty()) text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
-  return text;
-}
-
 std::string group_label(const std::string& group) {
   const auto parts = split(group, '/');
   return parts.size() == 2 && (parts[1] == "default" || parts[1] == parts[0])

@@ -115,8 +115,6 @@ std::vector<Fullest> fullest_nodes(const plan::Plan& plan, MemoryUse use);
 /// "a", "a and b", "a, b and c".
 std::string joined_with_and(std::span<const std::string> parts);
 
-std::string capitalized(std::string text);
-
 /// "tikv" for "tikv/default" and for "tikv/tikv".
 std::string group_label(const std::string& group);
 

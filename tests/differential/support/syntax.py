@@ -43,7 +43,7 @@ def not_text(case, _reference, ours):
 
 
 def not_json(case, _reference, ours):
-    is_rejected = ours.status == 1 and b"invalid JSON: " in printed(ours)
+    is_rejected = ours.status == 1 and re.search(rb"[Ii]nvalid JSON: ", printed(ours)) is not None
     return is_rejected and not all(map(is_json, documents(case).values()))
 
 
