@@ -5,7 +5,7 @@
 Clusters whose nodes and instances have hostile names are planned, and every script is executed, with commands on PATH that only write
 down what they are called with. What is asked for: no file appears (the names try to make one), every command gets each name as one
 whole argument, none takes a name for an option (it stands behind `--` or behind an option that takes a value), and no form of a plan
-holds a character that is acted on instead of shown.
+holds a character that is acted on instead of shown. The short form tries every name, each with another sample of the tools.
 """
 import argparse
 import collections
@@ -15,6 +15,9 @@ import re
 import subprocess
 import sys
 import tempfile
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import harness
 
 NAMES = ["$(touch PWN)", "`touch PWN`", ";touch PWN;", "a&touch PWN&", "x>PWN", "a b", "-rf", "--help", "-oProxyCommand=touch PWN", "a'b",
          "a';touch PWN;'", 'a"b', 'a";touch PWN;"', "a\\nb", "a\\", "*", "~root", "#x", "!x", "${IFS}x", "%s%n", "\x1b[2Jx", "\x07x",
@@ -133,14 +136,14 @@ class Bench:
         data = self.folder / "cluster.data"
         data.write_text(text)
         known = {f"{name}{n}" for n in range(4)} | {f"{name}i{n}" for n in range(4)} | {f"htools:iextags:{name}"}
-        for tool, words in (("hbal", []), ("hbal", ["--evac-mode"]), ("hroller", ["--full-evacuation"]), ("hroller", ["--offline-maintenance"]),
-                            ("hsqueeze", ["--target-resources=0.1", "--minimal-resources=0.1"])):
+        squeeze = ("hsqueeze", ["--target-resources=0.1", "--minimal-resources=0.1"])
+        planners = [("hbal", []), ("hbal", ["--evac-mode"]), ("hroller", ["--full-evacuation"]), ("hroller", ["--offline-maintenance"]), squeeze]
+        planners += [("hcheck", ["--what-if=tier=*:plain"])] * ("|drbd|" in text)
+        for tool, words in harness.sample(planners, offset=NAMES.index(name)):
             if (script := self.plans(name, tool, "-t", str(data), *words)) is not None:
                 self.execute(name, script, known)
-        if "|drbd|" in text and (script := self.plans(name, "hcheck", "-t", str(data), "--what-if=tier=*:plain")):
-            self.execute(name, script, known)
         commands = self.folder / "commands.sh"
-        for tool, words in (("hbal", []), ("hsqueeze", ["--target-resources=0.1", "--minimal-resources=0.1"])):
+        for tool, words in (("hbal", []), squeeze):
             self.run(tool, "-t", str(data), f"-C{commands}", *words)
             self.execute(name, commands.read_bytes(), known)
             commands.unlink()
@@ -157,8 +160,9 @@ def main():
                 bench.cluster(hostile, make(hostile))
     for fault in bench.faults[:15]:
         print(fault, file=sys.stderr)
-    if rare := sorted(verb for verb in CHANGES if bench.verbs[verb] < len(NAMES)):
-        print(f"the scripts ran these commands less than once per name: {rare}", file=sys.stderr)
+    least = len(harness.sample(NAMES))
+    if rare := sorted(verb for verb in CHANGES if bench.verbs[verb] < least):
+        print(f"the scripts ran these commands less than {least} times: {rare}", file=sys.stderr)
         return 1
     print(f"{len(NAMES)} names, {bench.runs} runs, {bench.verbs.total()} commands, {len(bench.faults)} faults")
     return 1 if bench.faults else 0

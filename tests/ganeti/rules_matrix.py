@@ -5,17 +5,20 @@ each of its modes and forms, with and without storage units. Plans are replayed 
 page must tell the same steps; what a rule forbids is refused by its name, with figures. A rule that no plan without it would break proves
 nothing, so that is looked at, too. NO_SENSE lists the cells that are left out, and why.
 
-The exit status is 1 if a cell is wrong. --only WORDS runs the cells whose name has all these words.
+The exit status is 1 if a cell is wrong. The short form runs a fixed tenth of the cells. --only WORDS runs the cells whose name has all these words.
 """
 import argparse
 import json
 import pathlib
+import random
 import re
 import subprocess
 import sys
 import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "model"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "support"))
+import harness  # noqa: E402
 from admin_rules import World, first_fault  # noqa: E402
 from ganeti_rules import replay  # noqa: E402
 from rules_cluster import DISK, LOAD, NODES, OWN, MEMORY, PRICED, RULES, cluster, request, wanted  # noqa: E402
@@ -51,6 +54,7 @@ class Matrix:
         self.binaries, self.folder, self.only = binaries, folder, only
         self.faults, self.cells, self.bites, self.asked = [], 0, {}, 0
         self.inputs, self.results = {}, {}
+        self.draw = random.Random(1)
 
     def run(self, tool, *words):
         """Many cells need the same run, above all the one without a rule. It is repeated only if it writes a file."""
@@ -61,7 +65,9 @@ class Matrix:
         return self.results[key]
 
     def wants(self, *name):
-        return all(word in " ".join(name).split() for word in self.only)
+        if self.only:
+            return all(word in " ".join(name).split() for word in self.only)
+        return harness.IS_LONG or self.draw.random() < 0.1
 
     def fault(self, cell, why, run=None):
         self.faults.append(f"{' / '.join(cell)}: {why}" + (f"\n{' '.join(run.args)}\n{run.stdout[-1500:]}{run.stderr[-800:]}" if run else ""))
@@ -364,7 +370,9 @@ def main():
     idle = [rule.name for rule in RULES if not matrix.bites.get(rule.name)]
     print("\n".join(f"{name}: broken without the rule by {', '.join(sorted(tools))}" for name, tools in matrix.bites.items()))
     print(f"{matrix.cells} cells, {matrix.asked} runs, {len(matrix.faults)} faults; rules that nothing would break: {idle}")
-    return 1 if matrix.faults or matrix.cells == 0 or idle and not options.only else 0
+    # A sample need not tempt a tool to break each rule.
+    is_idle = idle if harness.IS_LONG else not matrix.bites
+    return 1 if matrix.faults or matrix.cells == 0 or is_idle and not options.only else 0
 
 
 if __name__ == "__main__":

@@ -4,7 +4,7 @@
 
 A table: clusters x commands. What is asked for: an end by an exit status (no signal, no failed library assertion: run it on a build
 with them), no internal error, JSON that parses, no figure that is no number, and no power-off or reboot of what is not there.
-The exit status is 1 if a cell of the table fails.
+The short form gives each cluster another tenth of the commands. The exit status is 1 if a cell of the table fails.
 """
 import argparse
 import itertools
@@ -13,6 +13,9 @@ import pathlib
 import subprocess
 import sys
 import tempfile
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import harness
 
 UNITS = "|300000,400000,drbd8,ssd;300000,400000,lvm-vg,ssd;90,250,file,/srv/a;500,900,sharedfile,pool"
 POLICY = "|128,1,1024,1,1,1|128,1,1024,1,1,1;2048,4,16384,16,8,12|drbd,plain,sharedfile,diskless|4.0|32.0"
@@ -119,14 +122,14 @@ def main():
         for nodes in (1, 2):
             request(folder, nodes)
         table = itertools.product((0, 1, 2), ("none", "plain", "mixed"), (False, True), (False, True), (False, True))
-        for row in table:
+        for number, row in enumerate(table):
             nodes, kind, with_units, exclusive, offline = row
             if nodes == 0 and (kind != "none" or offline or exclusive or with_units):
                 continue
             text = cluster(*row)
             data = folder / "cluster.data"
             data.write_text(text)
-            for command in commands(str(data), folder):
+            for command in harness.sample(commands(str(data), folder), offset=number):
                 run = subprocess.run([str(options.bin / command[0]), *command[1:]], capture_output=True, text=True, timeout=60)
                 count += 1
                 if (why := complaint(command, text, run)) is not None:

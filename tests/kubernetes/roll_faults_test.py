@@ -1,6 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""The script of a roll fails closed: each of its calls of kubectl, and of the plugin's, fails in turn on a cluster in memory."""
+"""The script of a roll fails closed: each of its calls of kubectl, and of the plugin's, fails in turn on a cluster in memory.
+
+In the short form, each test takes another sample of the calls.
+"""
 import os
 import pathlib
 import shutil
@@ -120,14 +123,14 @@ class TidbFaults(MemoryTest):
         self.joins_lists = False
         yield self.is_tested
 
-    def calls_of_a_roll(self):
+    def calls_of_a_roll(self, offset=0, prefix=""):
         for is_selected in self.selections():
             self.begin(self.kind)
             self.assert_done(self.roll(*UPGRADE, status=0).stdout)
             self.lock_call = self.cluster.calls.index("create -f=-")
             calls = [(number, call) for number, call in enumerate(self.cluster.calls) if is_selected(call)]
             self.assertTrue(calls)
-            yield from calls
+            yield from harness.sample(((number, call) for number, call in calls if call.startswith(prefix)), offset=offset)
 
     def is_tested(self, _call):
         return True
@@ -160,7 +163,7 @@ class TidbFaults(MemoryTest):
 
     def test_each_call_fails_for_good(self):
         """All later calls fail too."""
-        for number, call in self.calls_of_a_roll():
+        for number, call in self.calls_of_a_roll(offset=3):
             with self.subTest(number=number, call=call):
                 self.assertNotEqual(self.roll_with(lambda at, _, number=number: at >= number).returncode, 0)
 
@@ -185,17 +188,16 @@ class TidbFaults(MemoryTest):
             return failed
 
         outcomes = set()
-        for number, call in self.calls_of_a_roll():
+        for number, call in self.calls_of_a_roll(offset=6):
             with self.subTest(number=number, call=call):
                 outcomes.add(*roll_with_failure(number))
         self.assertEqual(outcomes, {False, True})
 
     def test_database_stops_answering(self):
         """Kubernetes still works, and pd-ctl reports its errors with the status 0."""
-        for number, call in self.calls_of_a_roll():
-            if call.startswith("exec "):
-                with self.subTest(number=number, call=call):
-                    self.roll_with(lambda at, text, number=number: at >= number and text.startswith("exec "), lambda _: self.kind.error)
+        for number, call in self.calls_of_a_roll(prefix="exec "):
+            with self.subTest(number=number, call=call):
+                self.roll_with(lambda at, text, number=number: at >= number and text.startswith("exec "), lambda _: self.kind.error)
 
     def test_no_lasting_failure_hides_a_failed_peer(self):
         """The peer fails during the preparation, and so does one kind of call from then on."""
@@ -213,7 +215,7 @@ class TidbFaults(MemoryTest):
 
         self.begin(self.kind)
         for is_selected in self.selections():
-            for call in sorted(filter(is_selected, set(roll_without(None)))):
+            for call in harness.sample(sorted(filter(is_selected, set(roll_without(None))))):
                 with self.subTest(call):
                     roll_without(call)
 

@@ -1,6 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""What the script of a roll takes from the cluster and from its lock: hostile text, other holders, and the records of earlier releases."""
+"""What the script of a roll takes from the cluster and from its lock: hostile text, other holders, and the records of earlier releases.
+
+The short form has every stored record, and a sample of the places for hostile text.
+"""
 import copy
 import itertools
 import json
@@ -78,14 +81,14 @@ class HostileCluster(RecordTest):
         return done
 
     def test_each_field(self):
-        for kind, pattern in self.FIELDS:
+        for kind, pattern in harness.sample(self.FIELDS, 3):
             with self.subTest(pattern):
                 self.assert_harmless(self.roll_with_text(kind, pattern, HOSTILE).stdout)
 
     @needs_jq
     def test_plugin_protects_the_released_script(self):
         """The script of release 0.6.0 runs the commands of a plan. It may fail, but it must not run text from the cluster."""
-        for kind, pattern in self.FIELDS:
+        for kind, pattern in harness.sample(self.FIELDS):
             with self.subTest(pattern):
                 self.assert_harmless(self.roll_with_text(kind, pattern, SHELL, is_released=True).stdout)
 
@@ -94,7 +97,7 @@ class HostileCluster(RecordTest):
         self.assertEqual((done.returncode, self.cluster.violations), (0, []), done.stdout)
 
     def test_error_messages(self):
-        for text in ("get configmap", "create", "patch", "cordon", "scheduler add", "region check", "drain a1", "get pods,", "get pods "):
+        for text in harness.sample(("get configmap", "create", "patch", "cordon", "scheduler add", "region check", "drain a1", "get pods,", "get pods "), 4):
             self.joins_lists = text != "get pods "
             for status in (0, 1):
                 with self.subTest(text, status=status):
@@ -109,7 +112,7 @@ class HostileLock(RecordTest):
     def try_locks(self, locks, *operations):
         self.is_observed = False
         objects = self.cluster.objects
-        for data in locks:
+        for data in harness.sample(locks):
             for words in operations:
                 with self.subTest(words[0], data=data):
                     self.cluster.objects = copy.deepcopy(objects)
@@ -119,7 +122,7 @@ class HostileLock(RecordTest):
 
     def test_each_entry(self):
         for data in (self.stop_at_the_command(Tidb), OLD_RECORDS["Tidb"]["lock"]):
-            self.try_locks([data | {key: HOSTILE} for key in {*data, "pid", "hook", "undone"}], ["--abort"], ["--resume", "true"], ["--check", "a1"])
+            self.try_locks([data | {key: HOSTILE} for key in sorted({*data, "pid", "hook", "undone"})], ["--abort"], ["--resume", "true"], ["--check", "a1"])
 
     def test_each_word_of_each_fact(self):
         word = "".join(f"\\x{byte:02x}" for byte in HOSTILE.encode()) + "$(:>marker)\x1b"

@@ -194,7 +194,7 @@ class FailedCalls(unittest.TestCase):
             check(done, outage.cluster, healthy.cluster)
             return done
 
-        failures = [(index, failure) for index in select(healthy.calls) for failure in failures_of(healthy.calls[index])]
+        failures = harness.sample(((index, failure) for index in select(healthy.calls) for failure in failures_of(healthy.calls[index])), 5)
         for index, failure in failures:
             with self.subTest(shlex.join(healthy.calls[index]), index=index):
                 once = Outage(cluster, index, failure)

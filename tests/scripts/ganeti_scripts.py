@@ -3,7 +3,7 @@
 """Runs the scripts of the Ganeti tools with sh, without standard input, against the model in fake_ganeti.py.
 
 Each script must reach the planned state without harming an instance: in one run, after a failed command, and after an interruption
-at a command. Every wait must be able to time out.
+at a command. Every wait must be able to time out. The short form has a sample of the failures and interruptions of each script.
 Usage: ganeti_scripts.py --bin DIR [--only NAME]"""
 import argparse
 import contextlib
@@ -20,6 +20,9 @@ import tempfile
 import threading
 
 from fake_ganeti import Cluster, Disk, Instance, Node, Rejected
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import harness
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
@@ -192,9 +195,9 @@ class Script:
         if not self.check_whole_run():
             return
         count = len(self.changes)
-        for stops in self.passes(range(count) if count <= MOST_INTERRUPTIONS else range(1, count - 1, count // 4)):
+        for stops in harness.sample(self.passes(range(count) if count <= MOST_INTERRUPTIONS else range(1, count - 1, count // 4)), offset=count):
             self.check_resumed(stops, 143, "interrupt_at")
-        for stops in self.passes({0, (count - 1) // 2, count - 1}):
+        for stops in harness.sample(self.passes({0, (count - 1) // 2, count - 1}), offset=count):
             self.check_resumed(stops, 1, "fail_at")
         self.check_timeouts()
         self.check_moved_instance()

@@ -9,13 +9,16 @@ tests/golden/TOOL/CASE/ holds `cmd` (shell line; the tools are on PATH, the curr
 A case must expect some output or a nonzero exit status. Otherwise it would pass even if the tools did nothing.
 A line `# needs: shared` in cmd skips the case where other projects' sample data is absent ($BALLAST_SHARED points there).
 Where the tools print their own version, the expected output may have any version, so a release changes no case.
-Usage: golden.py --bin DIR [--update] [TOOL[/CASE] ...]
+With --plans DIR, the cases run in DIR/TOOL/CASE, and hfdb and htidb save their plans there. Other tests read them with saved_calls().
+Usage: golden.py --bin DIR [--update] [--plans DIR] [TOOL[/CASE] ...]
 """
 import argparse
+import contextlib
 import difflib
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -50,10 +53,27 @@ def environment(bin_folder):
     return env
 
 
-def status_recorder(log):
-    """Shell functions that run each tool and log its exit status if that is not 0."""
-    functions = (f'{tool}() {{ command {tool} "$@" || {{ local status=$?; echo "{tool} $status" >> {log}; return $status; }}; }}\n' for tool in TOOLS)
-    return "unset BASH_ENV\n" + "".join(functions)
+def status_recorder(log, calls=None):
+    """Shell functions that run each tool and log its exit status if that is not 0.
+
+    In the directory `calls`, each call of hfdb and htidb leaves its words and its plan. As a default option, --save-plan adds only that file.
+    """
+    functions = ["unset BASH_ENV\n"]
+    for tool in TOOLS:
+        saving = ""
+        if calls and tool in ("hfdb", "htidb"):
+            saving = f"""local call={shlex.quote(str(calls))}/$BASHPID-$((++calls_so_far)); printf '%s\\0' "$PWD" {tool} "$@" >"$call.words"; """ \
+                     'BALLAST_SAVE_PLAN=$call.json '
+        functions.append(f'{tool}() {{ {saving}command {tool} "$@" || '
+                         f'{{ local status=$?; echo "{tool} $status" >>{shlex.quote(str(log))}; return $status; }}; }}\n')
+    return "".join(functions)
+
+
+def saved_calls(plans, tool):
+    """Yields the name of the case, the working directory, the command and the text of the plan, for each plan that --plans has saved."""
+    for saved in sorted(plans.glob(f"{tool}/*/calls/*.json")):
+        directory, *command = os.fsdecode(saved.with_suffix(".words").read_bytes()).split("\0")[:-1]
+        yield f"{tool}/{saved.parents[1].name}", pathlib.Path(directory), command, saved.read_text(errors="replace")
 
 
 def hidden_statuses(log, status):
@@ -62,13 +82,16 @@ def hidden_statuses(log, status):
     return b"" if is_only_exit else "".join(f"{line}\n" for line in lines).encode()
 
 
-def execute(case, bin_folder):
-    with tempfile.TemporaryDirectory() as scratch:
+def execute(case, bin_folder, plans=None):
+    kept = plans and plans / case.relative_to(GOLDEN)
+    if kept:
+        (kept / "calls").mkdir(parents=True)
+    with contextlib.nullcontext(kept) if kept else tempfile.TemporaryDirectory() as scratch:
         work = pathlib.Path(scratch) / "case"
         shutil.copytree(case, work, ignore=lambda folder, names: RESULTS & set(names) if folder == str(case) else [])
         log, recorder = pathlib.Path(scratch) / "statuses", pathlib.Path(scratch) / "recorder.sh"
         log.touch()
-        recorder.write_text(status_recorder(log))
+        recorder.write_text(status_recorder(log, kept and kept / "calls"))
         done = subprocess.run(["bash", str(case / "cmd")], cwd=work, env=dict(environment(bin_folder), BASH_ENV=str(recorder)), stdin=subprocess.DEVNULL,
                               capture_output=True, timeout=TIMEOUT, check=False)
         # The command of a route repeats the paths of its inputs.
@@ -129,7 +152,7 @@ def check(case, args):
     if "# needs: shared" in (case / "cmd").read_text() and not shared_folder():
         return "skipped", ""
     try:
-        got = execute(case, args.bin)
+        got = execute(case, args.bin, args.plans)
     except subprocess.TimeoutExpired:
         return "failed", f"no end after {TIMEOUT} s"
     for name, content in got.items():
@@ -163,9 +186,12 @@ def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--bin", type=lambda p: str(pathlib.Path(p).resolve()), required=True)
     parser.add_argument("--update", action="store_true")
+    parser.add_argument("--plans", type=lambda p: pathlib.Path(p).resolve())
     parser.add_argument("names", nargs="*")
     args = parser.parse_args()
     cases = selected(args.names)
+    for tool in {case.parent.name for case in cases} if args.plans else ():
+        shutil.rmtree(args.plans / tool, ignore_errors=True)
     count = {"passed": 0, "failed": 0, "skipped": 0}
     failures = []
     with ThreadPoolExecutor(os.cpu_count()) as pool:

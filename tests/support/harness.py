@@ -22,9 +22,11 @@ import subprocess
 import sys
 import unittest
 
+import findings
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SKIPPED = 77  # CTest reports this exit status as a skipped test.
-IS_LONG = bool(os.environ.get("BALLAST_LONG"))  # `scripts/check seeds` asks for all random seeds.
+IS_LONG = bool(os.environ.get("BALLAST_LONG"))  # `scripts/check full` asks for all random seeds and the whole sweeps.
 OPTIONS = argparse.Namespace(bin=ROOT / "build" / "release" / "bin")
 
 
@@ -33,6 +35,12 @@ def parse_args(parser=None):
     parser = parser or argparse.ArgumentParser()
     parser.add_argument("--bin", type=lambda path: pathlib.Path(path).resolve(), help="the directory of the programs (default: build/release/bin)")
     return parser.parse_args(namespace=OPTIONS)
+
+
+def sample(items, step=10, offset=0):
+    """Every `step`-th item of a sweep, and at least one, or all of them in the long form. Another `offset` gives other items."""
+    items = list(items)
+    return items if IS_LONG or not items else items[offset % min(step, len(items))::step]
 
 
 def program(name):
@@ -55,6 +63,7 @@ def run(name, *args, status=0, env=None, **options):
     command = [str(word) for word in (program(name), *args)]
     streams = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE} | ({} if "input" in options else {"stdin": subprocess.DEVNULL})
     done = subprocess.run(command, env=environment(env), encoding="utf-8", check=False, **(streams | options))
+    findings.note(done.stdout)
     if status is not None and done.returncode not in (status if isinstance(status, tuple) else (status,)):
         raise AssertionError(f"{shlex.join(command)} exited with {done.returncode}, expected {status}\n{done.stdout or ''}{done.stderr or ''}")
     return done

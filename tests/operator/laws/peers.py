@@ -59,6 +59,14 @@ def changes() -> Iterator[tuple[str, Change]]:
         yield name, functools.partial(apply_patch, patch)
 
 
+def chosen_changes(prefixes: list[str]) -> list[tuple[str, Change]]:
+    """The short form has a sample of the fields, and all other changes."""
+    if prefixes:
+        return [(name, change) for name, change in changes() if name.startswith(tuple(prefixes))]
+    left_out = set(FIELDS) - set(harness.sample(FIELDS))
+    return [(name, change) for name, change in changes() if name not in left_out]
+
+
 @functools.cache
 def files_of(layout: str, own: str) -> Json:
     sites = LAYOUTS[layout]
@@ -78,9 +86,7 @@ def main() -> int:
     options = harness.parse_args(parser)
 
     counts: Counter[str] = Counter()
-    for name, change in changes():
-        if options.prefixes and not name.startswith(tuple(options.prefixes)):
-            continue
+    for name, change in chosen_changes(options.prefixes):
         draw = Random(f"{options.seed} {name}")
         # The templates concern only the pods of one object, and are most of the fields.
         layouts = draw.sample(sorted(LAYOUTS), 1 if "Template." in name and not harness.IS_LONG else len(LAYOUTS))
