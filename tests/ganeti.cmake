@@ -30,7 +30,8 @@ ballast_script_test(scripts/metrics scripts scripts/metrics.py --bin "${CMAKE_BI
 ballast_script_test(scripts/node-exporter scripts scripts/node_exporter.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/readability scripts scripts/readability.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/verdict-inputs scripts scripts/verdict_inputs.py --bin "${CMAKE_BINARY_DIR}/bin")
-ballast_script_test(scripts/verdict-formats scripts scripts/verdict_formats.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(scripts/verdict-formats scripts scripts/verdict_formats.py --bin "${CMAKE_BINARY_DIR}/bin" --plans "${golden_plans}")
+set_tests_properties(scripts/verdict-formats PROPERTIES FIXTURES_REQUIRED golden_plans)
 ballast_script_test(scripts/verdict-changes scripts scripts/verdict_changes.py --bin "${CMAKE_BINARY_DIR}/bin")
 # The other sources: saved and recorded answers (a third of the seeds run hscan), and servers of this machine.
 ballast_script_test(differential/sources differential differential/run.py --bin "${CMAKE_BINARY_DIR}/bin" --no-write
@@ -55,5 +56,3 @@ foreach(name ganeti/small_clusters ganeti/rules_matrix ganeti/hostile_names gane
   get_filename_component(label "${name}" DIRECTORY)
   ballast_script_test(${name} ${label} ${name}.py --bin "${CMAKE_BINARY_DIR}/bin")
 endforeach()
-# These start thousands of short processes, which is slow on a busy machine.
-set_tests_properties(scripts/ganeti scripts/verdict-formats ganeti/rules_matrix ganeti/small_clusters PROPERTIES TIMEOUT 1800)

@@ -20,13 +20,15 @@ foreach(name advice answers arguments free_text goals hidden_values hints pipeli
   ballast_script_test(operator/${name} operator operator/${name}_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 endforeach()
 # Independent models of the operators' plans; longer with BALLAST_LONG=1.
-foreach(name replay_operator_plans operator_mutants)
-  ballast_script_test(model/${name} model model/${name}.py --bin "${CMAKE_BINARY_DIR}/bin")
-endforeach()
+ballast_script_test(model/operator_mutants model model/operator_mutants.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(model/replay_operator_plans model model/replay_operator_plans.py --bin "${CMAKE_BINARY_DIR}/bin" --plans "${golden_plans}")
+set_tests_properties(model/replay_operator_plans PROPERTIES FIXTURES_REQUIRED golden_plans)
 ballast_script_test(operator/remedies operator operator/follow_remedies.py --bin "${CMAKE_BINARY_DIR}/bin")
 # Starts a real Kubernetes control plane; scripts/test-kubernetes runs the long form.
 ballast_script_test(kubernetes/control-plane kubernetes kubernetes/run.py --bin "${CMAKE_BINARY_DIR}/bin")
 set_tests_properties(kubernetes/control-plane PROPERTIES TIMEOUT 1800 PROCESSORS 2)
+ballast_script_test(kubernetes/shared-control-plane kubernetes kubernetes/shared_control_plane.py --bin "${CMAKE_BINARY_DIR}/bin")
+set_tests_properties(kubernetes/shared-control-plane PROPERTIES TIMEOUT 2400)
 ballast_script_test(kubernetes/pod-edits kubernetes kubernetes/pod_edits_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(kubernetes/admission kubernetes kubernetes/admission_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(kubernetes/validation kubernetes kubernetes/validation_test.py --bin "${CMAKE_BINARY_DIR}/bin")

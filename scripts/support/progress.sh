@@ -2,15 +2,18 @@
 # Says how long a build or a test run will take on this machine, and how far a silent command is.
 # shellcheck shell=bash
 
-# The project states its costs in CPU seconds of a reference machine, on which the probe of `minutes` takes this many milliseconds.
+# The scripts state costs in CPU seconds of a reference machine, on which probe_ms prints this.
 reference_probe_ms=1000
 
-# minutes SECONDS JOBS: the wait on this machine for work that takes SECONDS on one core of the reference machine.
-minutes() {
-  local TIMEFORMAT=%3U probe
-  probe=$({ time ${CXX:-c++} -std=c++23 -fsyntax-only -x c++ - <<<$'#include <format>\n#include <ranges>' >/dev/null 2>&1; } 2>&1) || :
-  echo $((($1 * 10#${probe//[^0-9]/} / reference_probe_ms / $2 + 59) / 60))
+# probe_ms: the CPU time that this machine needs to parse two standard headers.
+probe_ms() {
+  local TIMEFORMAT=%3U seconds
+  seconds=$({ time ${CXX:-c++} -std=c++23 -fsyntax-only -x c++ - <<<$'#include <format>\n#include <ranges>' >/dev/null 2>&1; } 2>&1) || :
+  echo $((10#${seconds//[^0-9]/}))
 }
+
+# minutes SECONDS JOBS: the wait on this machine for work that takes SECONDS on one core of the reference machine.
+minutes() { echo $((($1 * $(probe_ms) / reference_probe_ms / $2 + 59) / 60)); }
 
 # report_progress: copies its input, and says on descriptor 3 how long that has lasted and how many steps ninja has left.
 # A terminal gets one line that changes each second. Anything else gets a new line every 30 seconds.

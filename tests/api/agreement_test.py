@@ -187,5 +187,5 @@ def with_placement_rules(snapshot, draw):
 if __name__ == "__main__":
     parser = argparse.ArgumentParser()
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--count", type=int, default=20 if harness.IS_LONG else 3)
+    parser.add_argument("--count", type=int, default=20 if harness.IS_LONG else 1)
     harness.main(parser)

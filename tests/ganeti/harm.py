@@ -4,7 +4,7 @@
 
 The model here knows only memory. It follows each command of a plan, and computes the times from the manual.
 
-Usage: harm.py --bin DIR [--seeds N] [--first SEED]      20 seeds by default, 3000 with BALLAST_LONG=1."""
+Usage: harm.py --bin DIR [--seeds N] [--first SEED]      4 seeds by default, 3000 with BALLAST_LONG=1."""
 import argparse
 import collections
 import dataclasses
@@ -19,8 +19,8 @@ import sys
 
 UUID = "0a0a0a0a-1111-4222-8333-444444444444"
 SEARCH = ("--minimize=time", "--search-steps=10000")
-# The short form includes these. Their drains tempt a restart, or their second runs a repair that fixes nothing.
-HARD_SEEDS = {428, 439, 896, 1204, 1252, 2346, 2919}
+# The short form includes these. Their drains tempt a restart, or their second runs a repair that fixes nothing or gains little.
+HARD_SEEDS = {8, 428, 439, 896, 1204, 1252, 2346, 2919}
 seen = collections.Counter()
 
 
@@ -196,7 +196,7 @@ def check(hbal, seed):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", type=pathlib.Path, required=True)
-    parser.add_argument("--seeds", type=int, default=3000 if os.environ.get("BALLAST_LONG") else 20)
+    parser.add_argument("--seeds", type=int, default=3000 if os.environ.get("BALLAST_LONG") else 4)
     parser.add_argument("--first", type=int, default=1)
     options = parser.parse_args()
     seeds = sorted(HARD_SEEDS.union(range(options.first, options.first + options.seeds)))

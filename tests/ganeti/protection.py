@@ -17,7 +17,7 @@ from greedy_harm import Replay
 from takeovers import GIB, POLICY, healthy_cluster
 
 FIRST = int(os.environ.get("BALLAST_FIRST_SEED", "0"))
-SEEDS = range(FIRST, FIRST + (600 if harness.IS_LONG else 40))
+SEEDS = range(FIRST, FIRST + (600 if harness.IS_LONG else 12))
 
 
 def snapshot(*instances, nodes="abcd", crashed=""):

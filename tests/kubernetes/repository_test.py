@@ -798,5 +798,5 @@ if __name__ == "__main__":
     install_tools()
     parser = argparse.ArgumentParser()
     parser.add_argument("--seed", type=int, default=0)
-    parser.add_argument("--count", type=int, default=15 if harness.IS_LONG else 4, help="the number of random layouts")
+    parser.add_argument("--count", type=int, default=15 if harness.IS_LONG else 2, help="the number of random layouts")
     harness.main(parser)

@@ -40,9 +40,11 @@ class Session:
         if fault is not None:
             self.faults.append(f"{what}: {fault}")
 
-    def golden(self, tool):
-        for name, inputs, plan in golden_plans(self.binaries, self.scratch, tool):
+    def golden(self, tool, plans):
+        for name, inputs, plan in golden_plans(plans, tool):
             self.judge(tool, name, inputs, plan)
+        if not self.plans[tool]:
+            self.faults.append(f"{plans} has no plan of {tool}")
 
     def generated(self, tool, seed):
         folder = self.scratch / "generated"
@@ -68,13 +70,13 @@ def main():
     parser.add_argument("--first", type=int, default=1)
     parser.add_argument("--tool", action="append", choices=sorted(RULES))
     parser.add_argument("--keep", type=pathlib.Path, help="work in this folder and leave the last input there")
-    parser.add_argument("--no-golden", action="store_true", help="only random clusters")
+    parser.add_argument("--plans", type=pathlib.Path, help="also replay the plans that golden.py --plans has saved here")
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as name:
         session = Session(options.bin.resolve(), options.keep or pathlib.Path(name))
         for tool in options.tool or RULES:
-            if not options.no_golden:
-                session.golden(tool)
+            if options.plans:
+                session.golden(tool, options.plans)
             for seed in range(options.first, options.first + options.seeds):
                 session.generated(tool, seed)
     for line in session.faults[:20]:

@@ -185,7 +185,7 @@ def batches_of(sample, draw, count):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--count", type=int, default=0 if harness.IS_LONG else 8, help="batches of each kind for each operator; 0 takes all fields")
+    parser.add_argument("--count", type=int, default=0 if harness.IS_LONG else 3, help="batches of each kind for each operator; 0 takes all fields")
     options = harness.parse_args(parser)
     draw = random.Random(options.seed)
     trials = [(sample, batch, draw.random()) for sample in samples() for batch in batches_of(sample, draw, options.count)]

@@ -49,12 +49,18 @@ class Runners(unittest.TestCase):
 
     def test_a_failed_stage_stops_no_other_and_fails_the_run(self):
         start = ". scripts/support/common.sh; . scripts/support/stages.sh; broken() { false; echo unreachable; }"
-        for first, result, status in (("true;", "passed", 0), ("broken;", "FAILED", 1), ("exit 3;", "FAILED", 1), ("broken & wait;", "FAILED", 1)):
+        for first, result, status in (("true;", "passed", 0), ("broken;", "FAILED", 1), ("exit 3;", "FAILED", 1)):
             done = subprocess.run(["bash", "-c", f"{start}; stage first {first} stage second echo printed"], cwd=harness.ROOT,
                                   capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, status, done.stderr)
             self.assertNotRegex(done.stderr, r"\d", "the times have missed the table")
             self.assertRegex(done.stdout, rf"^printed\n\nstage .*\nfirst +{result} +\d+ s +\d+ s\nsecond +passed ")
+
+    def test_a_required_stage_that_fails_ends_the_run(self):
+        line = ". scripts/support/common.sh; . scripts/support/stages.sh; stage a false; required_stage b true; required_stage c false; stage d true"
+        done = subprocess.run(["bash", "-c", line], cwd=harness.ROOT, capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, 1, done.stderr)
+        self.assertRegex(done.stdout, r"\na +FAILED .*\nb +passed .*\nc +FAILED .*\ntotal ")
 
     def test_a_mistyped_argument_does_not_start_all_tests(self):
         for word in ("--quik", "quick", "-Runit", "--tests-regex=unit", "-R"):

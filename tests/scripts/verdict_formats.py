@@ -2,10 +2,12 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Every format shows the verdict, the checks, the warnings and the consequences that the JSON has.
 
-Renders the plans of all golden cases in every format, and checks them with verdict_prose.py.
+Renders the plans of the golden cases in every format, and checks them with verdict_prose.py. The short form takes a sample of each
+system's plans with each verdict.
 Then runs the planners themselves in every format, which must not change the plan.
 """
 import argparse
+import collections
 import html
 import json
 import os
@@ -22,8 +24,10 @@ from verdict_prose import SpelledFloat, prose_problems
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import golden
+import harness
 
-PLANNERS = ("hbal", "hroller", "hsqueeze", "hfdb", "htidb")
+# --save-plan changes what these print, so their golden cases run again here.
+GANETI_PLANNERS = ("hbal", "hroller", "hsqueeze")
 FULL_FORMATS = {"text -v": ["-v"], "markdown": ["--markdown"], "html": ["--html"], "shell": ["--shell"]}
 SUMMARIES = {"text": [], "comment": ["--markdown", "--summary"]}
 OPENINGS = {"safe": "Safe", "existing-problem": ("Needs review: no danger found in the change", "Needs review. Existing problem", "Needs review, assuming"),
@@ -42,10 +46,28 @@ def plans_of(case, bin_folder):
         scratch = pathlib.Path(name)
         shutil.copytree(case, scratch / "case")
         (scratch / "plans").mkdir()
-        (scratch / "save.sh").write_text("unset BASH_ENV\n" + "".join(SAVE.format(tool) for tool in PLANNERS))
+        (scratch / "save.sh").write_text("unset BASH_ENV\n" + "".join(SAVE.format(tool) for tool in GANETI_PLANNERS))
         environment = dict(golden.environment(bin_folder), BASH_ENV=str(scratch / "save.sh"), PLANS=str(scratch / "plans"))
         subprocess.run(["bash", "cmd"], cwd=scratch / "case", env=environment, stdin=subprocess.DEVNULL, capture_output=True, check=False)
-        return [json.loads(text, parse_float=SpelledFloat) for path in (scratch / "plans").iterdir() if (text := path.read_text(errors="replace"))]
+        return sorted(text for path in (scratch / "plans").iterdir() if (text := path.read_text(errors="replace")))
+
+
+def golden_plans(bin_folder, saved):
+    """Returns each distinct plan with the name of a case that has it, and the number of cases."""
+    cases = harness.sample(golden.selected(GANETI_PLANNERS), 5)
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        found = zip(cases, pool.map(lambda case: plans_of(case, bin_folder), cases), strict=True)
+        texts = [(case.relative_to(golden.GOLDEN), text) for case, own in found for text in own]
+    texts += [(name, text) for tool in ("hfdb", "htidb") for name, _, _, text in golden.saved_calls(saved, tool)]
+    plans = [(name, json.loads(text, parse_float=SpelledFloat)) for name, text in texts]
+    return list({plan["seal"]: (name, plan) for name, plan in plans}.values()), len(cases) + len(golden.selected(("hfdb", "htidb")))
+
+
+def sample_of(plans):
+    alike = collections.defaultdict(list)
+    for name, plan in plans:
+        alike[plan["system"], plan["verdict"]].append((name, plan))
+    return [one for group in alike.values() for one in harness.sample(group)]
 
 
 def letters(text):
@@ -145,19 +167,20 @@ def planner_problems(command, bin_folder):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", required=True, type=pathlib.Path)
-    bin_folder = parser.parse_args().bin.resolve()
-    cases = golden.selected(PLANNERS)
+    parser.add_argument("--plans", required=True, type=pathlib.Path, help="where golden.py --plans has saved those of hfdb and htidb")
+    options = parser.parse_args()
+    bin_folder = options.bin.resolve()
+    plans, cases = golden_plans(bin_folder, options.plans)
+    rendered = sample_of(plans)
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        found = pool.map(lambda case: plans_of(case, bin_folder), cases)
-        plans = {plan["seal"]: (case.relative_to(golden.GOLDEN), plan) for case, own in zip(cases, found, strict=True) for plan in own}
-        problems = [problem for own in pool.map(lambda one: [f"{one[0]}: {text}" for text in plan_problems(one[1], bin_folder)], plans.values())
+        problems = [problem for own in pool.map(lambda one: [f"{one[0]}: {text}" for text in plan_problems(one[1], bin_folder)], rendered)
                     for problem in own]
     problems += [problem for command in COMMANDS for problem in planner_problems(command, bin_folder)]
-    if len(plans) < len(cases) / 3:
-        problems.append(f"{len(cases)} cases gave only {len(plans)} plans")
-    if missing := set(OPENINGS) - {plan["verdict"] for _, plan in plans.values()}:
+    if len(plans) < cases / 3:
+        problems.append(f"{cases} cases gave only {len(plans)} plans")
+    if missing := set(OPENINGS) - {plan["verdict"] for _, plan in rendered}:
         problems.append(f"no golden plan has the verdicts {missing}")
-    print("\n".join(problems) or f"rendered {len(plans)} plans; each has one verdict in all formats, whatever its wording")
+    print("\n".join(problems) or f"rendered {len(rendered)} of {len(plans)} plans; each has one verdict in all formats, whatever its wording")
     return 1 if problems else 0
 
 

@@ -70,10 +70,12 @@ def status_recorder(log, calls=None):
 
 
 def saved_calls(plans, tool):
-    """Yields the name of the case, the working directory, the command and the text of the plan, for each plan that --plans has saved."""
-    for saved in sorted(plans.glob(f"{tool}/*/calls/*.json")):
+    """The name of the case, the working directory, the command and the text of the plan, for each plan that --plans has saved."""
+    def read(saved):
         directory, *command = os.fsdecode(saved.with_suffix(".words").read_bytes()).split("\0")[:-1]
-        yield f"{tool}/{saved.parents[1].name}", pathlib.Path(directory), command, saved.read_text(errors="replace")
+        return f"{tool}/{saved.parents[1].name}", pathlib.Path(directory), command, saved.read_text(errors="replace")
+
+    return sorted(map(read, plans.glob(f"{tool}/*/calls/*.json")))
 
 
 def hidden_statuses(log, status):

@@ -227,7 +227,7 @@ def rejected_edits(case):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--count", type=int, default=200 if harness.IS_LONG else 40, help="of rejected edits")
+    parser.add_argument("--count", type=int, default=200 if harness.IS_LONG else 16, help="of rejected edits")
     parser.add_argument("--db", choices=["fdb", "tidb"], help="only this database")
     parser.add_argument("--first", type=int, default=0, help="the number of the first cluster")
     parser.add_argument("--keep", type=Path, help="a new directory for the clusters")

@@ -1,6 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Checks the laws of laws.py on random clusters of both databases. Each cluster gets four edits, a drain and a fault."""
+"""Checks the laws of laws.py on random clusters of both databases. Each cluster gets four edits, a drain and a fault.
+
+Without --count, --case or --law, the short form draws 6 clusters of each database, and gives each of them half of the laws.
+"""
 import argparse
 import json
 import shlex
@@ -45,10 +48,11 @@ def judge(options: argparse.Namespace, laws: list[Law], work: Path) -> int:
     databases = [options.db] if options.db else ["fdb", "tidb"]
     tried: Counter[tuple[str, str]] = Counter()
     broken: Counter[tuple[str, str]] = Counter()
-    for number in options.case or range(options.count):
+    is_sample = not (options.count or options.case or options.law)
+    for number in options.case or range(options.count or (30 if harness.IS_LONG else 6)):
         for db in databases:
             case = Case(work / f"{db}-{number}", db, options.seed, number)
-            for law in laws:
+            for law in harness.sample(laws, 2, number) if is_sample else laws:
                 trials = trials_of(law, case)
                 tried[name_of(law), db] += bool(trials)
                 if failures := [one for one in trials if not one.holds]:
@@ -62,13 +66,17 @@ def judge(options: argparse.Namespace, laws: list[Law], work: Path) -> int:
     for name in map(name_of, laws):
         print(f"  {name:16}" + "".join(f"{db:>8} {broken[name, db]:3} of {tried[name, db]:3}" for db in databases))
     print(f"{len({name for name, _ in broken})} of {len(laws)} laws broken, in {broken.total()} of {tried.total()} checks (seed {options.seed})")
-    return 1 if broken or not tried.total() else 0
+    # A law that applies to no cluster cannot fail.
+    idle = [name for name in map(name_of, laws) if not any(tried[name, db] for db in databases)] if is_sample and not options.db else []
+    for name in idle:
+        print(f"The law {name} applied to no cluster.")
+    return 1 if broken or idle or not tried.total() else 0
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--count", type=int, default=30 if harness.IS_LONG else 2, help="the number of clusters of each database")
+    parser.add_argument("--count", type=int, help="the number of clusters of each database, with all laws")
     parser.add_argument("--db", choices=["fdb", "tidb"], help="only this database")
     parser.add_argument("--law", action="append", help="only this law; repeatable")
     parser.add_argument("--case", action="append", type=int, help="only the cluster with this number; repeatable")
