@@ -104,7 +104,7 @@ endif()
 ballast_script_test(fuzz/growth fuzz fuzz/growth.py --bin "${CMAKE_BINARY_DIR}/bin" ${unmeasured})
 ballast_script_test(fuzz/bombs fuzz fuzz/bombs.py --bin "${CMAKE_BINARY_DIR}/bin" ${unmeasured})
 ballast_script_test(golden/options golden support/check_options.py --bin "${CMAKE_BINARY_DIR}/bin")
-foreach(area ganeti fdb tidb plan operator api docs compat)
+foreach(area ganeti fdb tidb plan operator api docs compat dangers)
   include("${CMAKE_CURRENT_SOURCE_DIR}/${area}.cmake" OPTIONAL)
 endforeach()
 

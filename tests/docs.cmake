@@ -2,7 +2,6 @@
 ballast_script_test(docs/examples docs support/check_docs.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(docs/man docs support/check_man.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(docs/codes docs support/check_codes.py)
-ballast_script_test(docs/dangers docs support/check_dangers.py)
 ballast_script_test(docs/codes-page docs ../scripts/support/codes_page.py --check)
 ballast_script_test(docs/benchmarks docs bench/write_tables.py --check)
 ballast_script_test(docs/package docs support/check_package.py "${CMAKE_BINARY_DIR}")

@@ -6,10 +6,12 @@ Compared: standard output, exit status, written files, standard error (except fo
 support/known.py, each with its reason. A failing case is made as small as possible and written to tests/golden/TOOL/found-SEED, with
 the reference's answer as the expected one.
 
+A fifth of each tool's cases must be equal without any known difference. Otherwise the known ones could hide a fault that every case has.
+
 15 seeds unless --seeds says otherwise, 600 where BALLAST_LONG is set.
 
 Usage: run.py --bin DIR [--seeds N] [--first S] [--tool NAME]... [--reference FILE] [--no-write] [--jobs N]
-Exit status: 0 all equal, 1 differences, 77 no reference on this machine.
+Exit status: 0 all equal, 1 differences or too few equal cases, 77 no reference on this machine.
 """
 import argparse
 import importlib
@@ -73,10 +75,11 @@ def run_tool(name, args, pair):
                 failures += 1
                 if failures <= args.show:
                     report_failure(case, difference, pair, args.write)
-    print(f"{name}: {len(seeds)} seeds, {failures} differ")
+    equal, least = len(seeds) - failures - sum(excused.values()), len(seeds) // 5
+    print(f"{name}: {len(seeds)} seeds, {equal} equal (at least {least} required), {failures} differ")
     for excuse, count in sorted(excused.items()):
         print(f"  {count} known: {excuse}")
-    return failures
+    return failures > 0 or equal < least
 
 
 def main():
@@ -95,8 +98,8 @@ def main():
         print(f"no reference at {reference}: skipped")
         return 77
     with runner.Pair(reference, pathlib.Path(args.bin).resolve()) as pair:
-        failures = [run_tool(name, args, pair) for name in args.tool or tool_names()]
-    return 1 if sum(failures) else 0
+        has_failed = [run_tool(name, args, pair) for name in args.tool or tool_names()]
+    return 1 if any(has_failed) else 0
 
 
 if __name__ == "__main__":

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """One question has one verdict and one exit status, however it is asked and printed.
 
-The clusters are generated, and a script stands in for kubectl.
+The clusters are generated, and a script stands in for kubectl. In the short form, each question gets another third of the formats.
 """
 import argparse
 import copy
@@ -59,7 +59,7 @@ class Questions(unittest.TestCase):
     def setUp(self):
         self.directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.plan = self.directory / "plan.json"
-        self.environment = {}
+        self.environment, self.questions = {}, 0
 
     def ask(self, *words, status=(0, 2, 3), env=None):
         return harness.run(*words, status=status, env=self.environment | (env or {}), cwd=self.directory)
@@ -77,7 +77,8 @@ class Questions(unittest.TestCase):
         """Returns the verdict."""
         verdict = self.verdict(*words, flag_of(policy))
         status = status_for(verdict, policy)
-        for output in formats:
+        self.questions += 1
+        for output in harness.sample(formats, 3, self.questions):
             self.ask(*words, flag_of(policy), *output, status=status)
             if policy is DANGER:
                 self.ask(*words, *output, status=status)
@@ -177,7 +178,8 @@ class Plugin(Questions):
                 head = copy.deepcopy(base)
                 edit(head[index]["spec"])
                 words = self.comparison(base, head)
-                verdict = self.assert_same_for_all(tool, words, [*PLAN_FORMATS, [f"--save-plan={self.plan}", "--save=saved"]], policy)
+                verdict = self.assert_same_for_all(tool, words, PLAN_FORMATS, policy)
+                self.ask(*words, "-n", "db", flag_of(policy), f"--save-plan={self.plan}", "--save=saved", status=status_for(verdict, policy))
                 self.assertNotEqual(verdict, "unchanged")
                 self.assertEqual(verdict_in(self.plan.read_text()), verdict)
                 self.assertEqual(self.verdict("hplan", "check", "--current=saved", self.plan), verdict)

@@ -96,14 +96,14 @@ class WithFiles(unittest.TestCase):
 
 class StrayFiles(WithFiles):
     def cases(self):
-        """Each kind of file with each command, its outcome without that file, and the seed's generator."""
+        """Each kind of file with each command, its outcome without that file, and the seed's generator. The short form has a third of them."""
         for seed in range(harness.OPTIONS.seed, harness.OPTIONS.seed + harness.OPTIONS.seeds):
             rng = random.Random(seed)
             for tool, commands in COMMANDS.items():
-                for command in commands:
+                for number, command in enumerate(commands):
                     words = [*command.split(), "--json"]
                     expected = outcome(run(tool, *words, SAMPLES[tool], status=0))
-                    for kind, (ending, content) in stray_files(tool, rng).items():
+                    for kind, (ending, content) in harness.sample(stray_files(tool, rng).items(), 3, number):
                         yield (seed, tool, command, kind), words, (f"{rng.choice('az')}-{seed}-{kind}{ending}", content), expected, rng
 
     def test_a_named_file_is_reported(self):

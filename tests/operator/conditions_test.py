@@ -3,6 +3,7 @@
 """Puts an example of every kind in the judge's table to all commands of both databases, and expects what the table says.
 
 The kinds, their grades and their levels are read from src/operators/judge/table.cpp. A kind needs no example for a database that declares it impossible.
+The short form checks the health report of every kind, and a third of its plans.
 """
 import argparse
 import functools
@@ -506,12 +507,13 @@ class Kinds(unittest.TestCase):
         self.assertEqual(healthy.ask("status")[0], "healthy")
         for name, (words, _) in self.questions(healthy.cluster, True).items():
             self.assertIn(healthy.ask(*words, "--save-plan", self.work / f"{name}.json")[0], ("safe", "unchanged"), name)
-        for kind in harness.OPTIONS.kind or TABLE:
+        for number, kind in enumerate(harness.OPTIONS.kind or TABLE):
             if not is_impossible(kind, build.db):
                 with self.subTest(kind):
                     commands = changed_by(EXAMPLES[kind][0])
                     self.check_health(kind, commands)
-                    for name, (words, effects) in self.questions(healthy.cluster, EXAMPLES[kind][1]).items():
+                    questions = self.questions(healthy.cluster, EXAMPLES[kind][1]).items()
+                    for name, (words, effects) in questions if harness.OPTIONS.kind else harness.sample(questions, 3, number):
                         self.check_plan(kind, commands, name, words, effects)
 
     @staticmethod

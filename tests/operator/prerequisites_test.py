@@ -10,6 +10,7 @@ import sys
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import findings
 import harness
 from fdb_procedures_test import BASE, IN_REGIONS, RENAMED, regions
 from fdb_sites import database_files, manifest, merged, operator_deployment, run
@@ -32,7 +33,9 @@ class FoundationDb(unittest.TestCase):
         return {option: value for option, value in self.files(sites).items() if not option.startswith("peer")}
 
     def plan(self, files, *words):
-        return json.loads(run(harness.program("hfdb"), files, "plan", "--json", *words).stdout)
+        output = run(harness.program("hfdb"), files, "plan", "--json", *words).stdout
+        findings.note(output)
+        return json.loads(output)
 
     def with_operator(self, files, **settings):
         files["kube"]["items"][-1] = operator_deployment(**settings)

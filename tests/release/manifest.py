@@ -55,7 +55,7 @@ class Workflow(unittest.TestCase):
         self.assertIn("workflow_dispatch", workflow["on"])
         rehearsed = {name: job.get("permissions", workflow["permissions"]) for name, job in workflow["jobs"].items()
                      if job.get("if") != "github.event_name == 'push'"}
-        self.assertEqual(rehearsed, {"build": {"contents": "read"}})
+        self.assertEqual(rehearsed, {"check": {"contents": "read"}, "build": {"contents": "read"}})
 
 
 if __name__ == "__main__":

@@ -13,6 +13,9 @@ import unittest
 
 import yaml
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import findings
+
 LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 NOW = "2025-03-01T12:00:00Z"
 
@@ -78,6 +81,7 @@ class Htidb:
     def plan(self, *words, **files):
         done = self.run("plan", "--json", *words, **files)
         assert done.returncode in (0, 3), done.stderr
+        findings.note(done.stdout)
         return json.loads(done.stdout)
 
     def convert(self, target, *words, **files):

@@ -52,7 +52,7 @@ def judge(options: argparse.Namespace, laws: list[Law], work: Path) -> int:
     for number in options.case or range(options.count or (30 if harness.IS_LONG else 6)):
         for db in databases:
             case = Case(work / f"{db}-{number}", db, options.seed, number)
-            for law in harness.sample(laws, 2, number) if is_sample else laws:
+            for law in harness.sample(laws, 2, number + 1) if is_sample else laws:
                 trials = trials_of(law, case)
                 tried[name_of(law), db] += bool(trials)
                 if failures := [one for one in trials if not one.holds]:
