@@ -39,6 +39,7 @@ if(BALLAST_WERROR)
   target_compile_options(ballast_options INTERFACE -Werror)
 endif()
 if(BALLAST_QUICK_BUILD)
+  # -O1 compiles half as long again, and saves the tests much less than that. -O0 compiles no faster.
   target_compile_options(ballast_options INTERFACE -Og)
 endif()
 if(BALLAST_ASSERTIONS OR BALLAST_QUICK_BUILD)
