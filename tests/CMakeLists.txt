@@ -70,9 +70,10 @@ function(ballast_script_test name label script)
   set_tests_properties(${name} PROPERTIES LABELS ${label} SKIP_RETURN_CODE 77)
 endfunction()
 
-# ballast_golden(TOOL): one test runs all golden cases of a tool, because starting Python takes longer than most cases.
-# The database planners save their plans for the tests that require the fixture golden_plans, so each of their cases runs only once.
+# The database planners save their plans here for the tests that require the fixture golden_plans, so each of their cases runs only once.
 set(golden_plans "${CMAKE_CURRENT_BINARY_DIR}/golden-plans")
+
+# ballast_golden(TOOL): one test runs all golden cases of a tool, because starting Python takes longer than most cases.
 function(ballast_golden tool)
   if(tool MATCHES "^(hfdb|htidb)$")
     set(saving --plans "${golden_plans}")

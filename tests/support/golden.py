@@ -33,6 +33,7 @@ TIMEOUT = 600  # builds with sanitizers, on busy machines
 VERSION = re.search(rb'kVersion = "(.+)"', (ROOT / "src/core/version.hpp").read_bytes())[1]
 VERSION_FIELD = re.compile(rb'("tool_version": "|\(Ballast\) version |\b(?:Ballast|%b) )(\d+\.\d+\.\d+)' % "|".join(TOOLS).encode())
 CHECKSUM_FIELD = re.compile(rb'("seal": ")[0-9a-f]{64}')
+SAVING = r'''local call={calls}/$BASHPID-$((++calls_so_far)); printf '%s\0' "$PWD" {tool} "$@" >"$call.words"; BALLAST_SAVE_PLAN=$call.json '''
 
 
 def shared_folder():
@@ -58,15 +59,11 @@ def status_recorder(log, calls=None):
 
     In the directory `calls`, each call of hfdb and htidb leaves its words and its plan. As a default option, --save-plan adds only that file.
     """
-    functions = ["unset BASH_ENV\n"]
-    for tool in TOOLS:
-        saving = ""
-        if calls and tool in ("hfdb", "htidb"):
-            saving = f"""local call={shlex.quote(str(calls))}/$BASHPID-$((++calls_so_far)); printf '%s\\0' "$PWD" {tool} "$@" >"$call.words"; """ \
-                     'BALLAST_SAVE_PLAN=$call.json '
-        functions.append(f'{tool}() {{ {saving}command {tool} "$@" || '
-                         f'{{ local status=$?; echo "{tool} $status" >>{shlex.quote(str(log))}; return $status; }}; }}\n')
-    return "".join(functions)
+    def function(tool):
+        saving = SAVING.format(calls=shlex.quote(str(calls)), tool=tool) if calls and tool in ("hfdb", "htidb") else ""
+        return f'{tool}() {{ {saving}command {tool} "$@" || {{ local status=$?; echo "{tool} $status" >>{shlex.quote(str(log))}; return $status; }}; }}\n'
+
+    return "unset BASH_ENV\n" + "".join(map(function, TOOLS))
 
 
 def saved_calls(plans, tool):
