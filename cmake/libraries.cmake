@@ -111,7 +111,7 @@ function(ballast_compile_libraries)
 
   set(level -O3)
   if(BALLAST_QUICK_BUILD)
-    set(level -O2)
+    set(level -O1)
   endif()
   get_property(archives GLOBAL PROPERTY BALLAST_ARCHIVES)
   foreach(archive IN LISTS archives)

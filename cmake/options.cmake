@@ -20,7 +20,7 @@ target_compile_options(ballast_options INTERFACE -ffp-contract=off)
 # Integers wrap as the reference's do.
 target_compile_options(ballast_options INTERFACE -fwrapv)
 
-option(BALLAST_QUICK_BUILD "Optimize only the inner loops fully, keep the assertions, and compile edited files apart" OFF)
+option(BALLAST_QUICK_BUILD "Optimize little, keep the assertions, and compile edited files apart" OFF)
 target_compile_options(ballast_options INTERFACE
   -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wold-style-cast -Wnon-virtual-dtor -Woverloaded-virtual -Wformat=2)
 if(CMAKE_BUILD_TYPE STREQUAL "Debug")

@@ -47,7 +47,7 @@ function(ballast_ganeti_tools library)
 endfunction()
 
 # ballast_ganeti_tools_alone(LIBRARY NAME...): src/tools/NAME.cpp, which defines NAME::run, is compiled once, with LIBRARY.
-# The target NAME-alone builds only that tool, in the directory `alone`. It is not part of `all`.
+# The target NAME-alone builds only that tool, in the directory `alone`. By default, it is not part of `all`.
 function(ballast_ganeti_tools_alone library)
   foreach(tool IN LISTS ARGN)
     ballast_sources(${library} "${PROJECT_SOURCE_DIR}/src/tools/${tool}.cpp")

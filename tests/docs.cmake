@@ -1,4 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
+# The README's first command builds this program, so a source that it lacks must fail the build of the tests.
+set_target_properties(hbal-alone PROPERTIES EXCLUDE_FROM_ALL OFF)
 ballast_script_test(docs/examples docs support/check_docs.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(docs/man docs support/check_man.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(docs/codes docs support/check_codes.py)

@@ -237,7 +237,7 @@ std::string_view kind_text(DiskTemplate disk_template) {
   return mirroring_of(disk_template) == Mirroring::External ? "on shared storage" : "not mirrored";
 }
 
-std::string size_text(const Cluster& cluster, InstanceId id) {
+std::string instance_with_size(const Cluster& cluster, InstanceId id) {
   const Instance& instance = cluster[id];
   return fmt::format("{} ({}, {} MiB memory, {} MiB disk)", instance.name,
                      kind_text(instance.disk_template), instance.memory_mib, instance.disk_mib);
@@ -269,7 +269,7 @@ std::string not_there_text(const Cluster& cluster, const State& state, const Not
 std::string left_text(const Cluster& cluster, const State& state, const InstanceLeft& left) {
   constexpr std::size_t kMostTold = 3;
   std::vector<std::string> members;
-  for (const InstanceId id : left.set) members.push_back(size_text(cluster, id));
+  for (const InstanceId id : left.set) members.push_back(instance_with_size(cluster, id));
   std::string text = fmt::format("no node except {} can take {}{}", cluster[left.node].name,
                                  join(members, " and "), bond_text(cluster, left.set));
   std::vector<std::string> reasons;

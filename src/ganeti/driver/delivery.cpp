@@ -13,6 +13,7 @@
 #include "core/find.hpp"
 #include "core/strings.hpp"
 #include "core/version.hpp"
+#include "ganeti/driver/option_tables.hpp"
 #include "ganeti/driver/sources.hpp"
 #include "ganeti/model/fingerprint.hpp"
 #include "ganeti/planning/builder.hpp"
@@ -74,6 +75,10 @@ OrExit<void> replay_fresh(const plan::Plan& plan, const Snapshot& snapshot, cons
 }
 
 }  // namespace
+
+Value shaping_options(const Settings& settings) {
+  return with_recorded(Value::map(), shared_table, settings);
+}
 
 OrExit<plan::Plan> finish_plan(plan::Plan plan, const Snapshot& snapshot, const Part& part,
                                const Settings& settings, bool force, Output& output) {

@@ -79,7 +79,7 @@ void number_jobs(Scene& scene, const std::vector<std::vector<std::size_t>>& job_
   }
 }
 
-std::string headline_of_moves(const plan::Plan& plan) {
+std::string headline_of(const plan::Plan& plan) {
   const Value* group = plan.cluster.find("group");
   const auto* name = group == nullptr ? nullptr : group->get<std::string>();
   const std::string where = name == nullptr ? "" : " in node group " + *name;
@@ -167,7 +167,7 @@ plan::Plan balance_plan(const Cluster& cluster, const State& before, const Part&
                           score_detail(cluster, result.state, part.nodes), result.lower_bound);
   plan.steps = balance_steps(cluster, before, part, result.steps, job_sets);
   plan.totals = totals_of(cluster, result.steps, job_sets.size());
-  plan.headline = headline_of_moves(plan);
+  plan.headline = headline_of(plan);
   // Whoever prints the plan replays it; here the states between the steps are only looked at.
   (void)fill_states(plan, cluster, before, part, ignore_soft_errors);
   return plan;

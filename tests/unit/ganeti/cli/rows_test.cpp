@@ -6,8 +6,8 @@
 #include "ganeti/cli/hcheck.hpp"
 #include "ganeti/cli/hspace.hpp"
 #include "ganeti/cli/maintenance.hpp"
+#include "ganeti/cli/plan_check.hpp"
 #include "ganeti/driver/hbal.hpp"
-#include "ganeti/driver/plan_check.hpp"
 #include "support/test_files.hpp"
 
 #include <doctest/doctest.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // A stored plan against a new snapshot.
-#include "ganeti/driver/plan_check.hpp"
+#include "ganeti/cli/plan_check.hpp"
 
 #include <fmt/format.h>
 
@@ -487,10 +487,6 @@ std::vector<std::size_t> still_there(const plan::Plan& plan, std::string_view op
 }
 
 }  // namespace
-
-Value shaping_options(const Settings& settings) {
-  return with_recorded(Value::map(), shared_table, settings);
-}
 
 bool is_reapplied_option(std::string_view key) {
   Settings unused;

@@ -5,7 +5,7 @@
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
 #include "core/version.hpp"
-#include "ganeti/driver/plan_check.hpp"
+#include "ganeti/cli/plan_check.hpp"
 #include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/move_costs.hpp"
 #include "ganeti/planning/node_step.hpp"

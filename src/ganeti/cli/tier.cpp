@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ganeti/explain/tier.hpp"
+#include "ganeti/cli/tier.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -316,7 +316,7 @@ plan::Blocked blocked_of(const Cluster& cluster, const TierMove& move) {
   return blocked;
 }
 
-std::string headline_of(const plan::Plan& plan, const std::string& tier, std::size_t asked) {
+std::string tier_headline(const plan::Plan& plan, const std::string& tier, std::size_t asked) {
   if (asked == 0) return "Nothing to do: no instance has to move to " + tier + ".";
   std::int64_t stopped = 0;
   for (const plan::Step& step : plan.steps) {
@@ -527,7 +527,7 @@ plan::Plan requested_plan(const Cluster& cluster, const State& state, const Tier
   plan.result = plan::outcome_of(plan);
   plan.totals.bytes = 0;
   plan::renumber(plan);
-  plan.headline = headline_of(plan, tier, moves.size()) + replaced_mirrors(cluster, moves);
+  plan.headline = tier_headline(plan, tier, moves.size()) + replaced_mirrors(cluster, moves);
   plan.warnings = requested_warnings(cluster, state, request, moves);
   (void)fill_states(plan, cluster, state, part, false);
   return plan;
