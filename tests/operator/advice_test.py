@@ -98,6 +98,14 @@ class Advice(unittest.TestCase):
                 answer = self.plan(self.live(), ["+next.tikv.replicas=6"], ["tikv.replicas=2"])
                 self.assertEqual("W-SPREAD-BROKEN" in answer.dangers, is_broken, answer)
 
+    def test_a_shrink_of_foundationdb_must_leave_pods_that_can_restart(self):
+        """With hosts as fault domains, the operator chooses the pod without regard to its availability zone."""
+        for data_pods, has_zone_rule, is_broken in ((10, True, True), (10, False, False), (9, True, False)):
+            with self.subTest(data_pods=data_pods, has_zone_rule=has_zone_rule):
+                self.cluster = build(Shape("fdb", hosts=15, spares=6, data_pods=data_pods, has_zone_rule=has_zone_rule))
+                answer = self.work.run("hfdb", "plan", str(self.live()), f"--set=processCounts.storage={data_pods - 1}", "--json")
+                self.assertEqual(("W-SPREAD-BROKEN" in answer.dangers, answer.status), (is_broken, 3 if is_broken else 0), answer)
+
     def test_a_missing_secret_has_its_command(self):
         for fields, edit, names in (({}, "tidb.tlsClient.enabled=true", ["shop-tidb-server-secret", "shop-tidb-client-secret"]),
                                     ({"tlsCluster": {"enabled": True}}, "ticdc.replicas=1", ["shop-ticdc-cluster-secret"])):

@@ -16,6 +16,7 @@
 #include "fdb/simulation/database/replication.hpp"
 #include "fdb/simulation/operator/coordinators.hpp"
 #include "fdb/simulation/operator/spread.hpp"
+#include "operators/judge/uneven_spread.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -268,6 +269,42 @@ void warn_of_disabled_distribution(WarningList& list) {
             "are off. To plan them, also set faultDomain.distribution.enabled=true.");
 }
 
+void warn_of_uneven_spread(WarningList& list) {
+  const Cluster& snapshot = list.snapshot;
+  const std::vector<TraceStep>& steps = list.simulation.steps;
+  if (!snapshot.scheduling || contains(steps, Action::Blocked, &TraceStep::action)) return;
+
+  std::set<std::string> deleted;
+  std::set<std::string> created;
+  for (const TraceStep& step : steps) {
+    if (step.action == Action::DeleteResources)
+      deleted.insert(step.targets.begin(), step.targets.end());
+    if (step.action == Action::CreatePod) created.insert(step.targets.begin(), step.targets.end());
+  }
+
+  for (const ProcessClass process_class : desired_classes(list)) {
+    const auto gets_a_pod = [&](const Member& group) {
+      return group.process_class == process_class && created.contains(group.id);
+    };
+    if (!is_stateful(process_class) ||
+        std::ranges::any_of(list.simulation.world.groups, gets_a_pod))
+      continue;
+
+    judge::ShrunkSet shrunk{.name = fmt::format("the class {}", name(process_class)),
+                            .name_space = snapshot.name_space,
+                            .pods = {},
+                            .removed = {}};
+    for (const ProcessGroup& group : snapshot.groups) {
+      if (group.process_class != process_class || !group.pod) continue;
+      shrunk.pods.insert(group.pod->name);
+      if (deleted.contains(group.id)) shrunk.removed.insert(group.pod->name);
+    }
+    if (shrunk.removed.empty()) continue;
+    if (const auto danger = judge::broken_spread(*snapshot.scheduling, shrunk))
+      list.add_all({*danger});
+  }
+}
+
 }  // namespace
 
 void warn_of_zones(WarningList& list) {
@@ -275,6 +312,7 @@ void warn_of_zones(WarningList& list) {
   warn_of_unknown_zones(list);
   warn_of_unsafe_exclusions(list);
   warn_of_final_places(list);
+  warn_of_uneven_spread(list);
   const Redundancy redundancy = list.desired.redundancy();
   if (const Distribution& packing = list.desired.fault_domain.distribution; packing.enabled) {
     const SpreadOptions options{packing.domains, packing.is_required,

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// A scale-in ignores the topology spread constraints, and Kubernetes never judges a running pod
-// again. The pods that stay can therefore break their own rule. If their volumes tie them to their
-// zone, the next restart leaves them Pending.
+// Finds the sets whose scale-in breaks a topology spread constraint.
 #pragma once
 
 #include <span>
