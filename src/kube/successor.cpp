@@ -205,8 +205,9 @@ SchedulingState without_terminating(SchedulingState state) {
 }  // namespace
 }  // namespace admitting
 
-Successors::Successors(SchedulingState state)
-    : places_{.nodes = state.nodes,
+Successors::Successors(SchedulingState state, UnknownVolumes unknown)
+    : unknown_volumes_(unknown),
+      places_{.nodes = state.nodes,
               .pods = {},
               .daemon_sets = {},
               .volumes = {},
@@ -319,7 +320,9 @@ std::string Successors::placement_failure(const PodRules& stopped,
   if (!pod.affinity.empty() ||
       !NodeFilter(places_, loads_, volumes, pod, &neighbours).accepts(node)) {
     const NodeFilter filter(places_, loads_, volumes, pod);
-    if (filter.feasible_nodes().empty()) {
+    const bool is_tied = unknown_volumes_ == UnknownVolumes::OnTheirNode &&
+                         pod.claims.size() < stopped.claims.size();
+    if (is_tied ? !filter.accepts(node) : filter.feasible_nodes().empty()) {
       const std::string refusal = filter.refusal(node);
       const std::string place = volumes.bound_node(pod)
                                     ? "local volume, "

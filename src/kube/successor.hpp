@@ -61,10 +61,14 @@ struct StartObstacle {
   [[nodiscard]] bool is_certain() const { return !fix.empty(); }
 };
 
+/// Where a volume that the inputs lack is taken to be.
+enum class UnknownVolumes : std::uint8_t { Anywhere, OnTheirNode };
+
 class Successors {
  public:
   /// `state` has the nodes as they are when the new pods start.
-  explicit Successors(SchedulingState state = {});
+  explicit Successors(SchedulingState state = {},
+                      UnknownVolumes unknown = UnknownVolumes::Anywhere);
 
   /// Empty if the pod starts. The workload must outlive this object.
   std::vector<StartObstacle> obstacles(const Successor& successor);
@@ -86,6 +90,7 @@ class Successors {
   std::optional<StartObstacle> lost_toleration(PodRules pod, const PodRules& recreated,
                                                std::span<const DefaultRequest> defaults);
 
+  UnknownVolumes unknown_volumes_;
   SchedulingState places_;  ///< only the nodes and the namespaces
   std::map<std::string, std::size_t> node_index_;
   /// The nodes of each value of each label that an anti-affinity uses.

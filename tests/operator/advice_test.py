@@ -21,8 +21,8 @@ TIFLASH = {"baseImage": "pingcap/tiflash", "replicas": 3, "storageClaims": [{"re
 VOLUME = '[{name: wal, storageSize: 50Gi, mountPath: /wal}]'
 
 
-def texts(answer):
-    return " ".join(one["text"] for section in ("warnings", "notes", "assumptions", "findings") for one in answer.document.get(section, []))
+def texts(answer, key="text"):
+    return " ".join(one[key] for section in ("warnings", "notes", "assumptions", "findings") for one in answer.document.get(section, []))
 
 
 def fixes(answer):
@@ -105,6 +105,10 @@ class Advice(unittest.TestCase):
                 self.cluster = build(Shape("fdb", hosts=15, spares=6, data_pods=data_pods, has_zone_rule=has_zone_rule))
                 answer = self.work.run("hfdb", "plan", str(self.live()), f"--set=processCounts.storage={data_pods - 1}", "--json")
                 self.assertEqual(("W-SPREAD-BROKEN" in answer.dangers, answer.status), (is_broken, 3 if is_broken else 0), answer)
+
+                files = {name: content for name, content in self.cluster.files().items() if name != "volumes"}
+                answer = self.work.run("hfdb", "plan", str(self.work.write("no-volumes", files)), f"--set=processCounts.storage={data_pods - 1}", "--json")
+                self.assertEqual(("W-SPREAD-UNKNOWN" in texts(answer, "code"), answer.verdict), (is_broken, "unchecked" if is_broken else "safe"), answer)
 
     def test_a_missing_secret_has_its_command(self):
         for fields, edit, names in (({}, "tidb.tlsClient.enabled=true", ["shop-tidb-server-secret", "shop-tidb-client-secret"]),

@@ -16,9 +16,10 @@ namespace {
 
 /// The names of those pods whose successors would find no node.
 std::vector<std::string> unplaceable(const kube::SchedulingState& objects,
-                                     const std::vector<kube::PodPointer>& pods) {
+                                     const std::vector<kube::PodPointer>& pods,
+                                     kube::UnknownVolumes unknown) {
   if (pods.empty()) return {};
-  kube::Successors successors(objects);
+  kube::Successors successors(objects, unknown);
   return filtered(
       pods,
       [&](const kube::PodPointer& pod) {
@@ -32,7 +33,7 @@ std::vector<std::string> unplaceable(const kube::SchedulingState& objects,
 
 std::optional<plan::Warning> broken_spread(const kube::SchedulingState& before,
                                            const ShrunkSet& set) {
-  auto staying = filtered(before.pods, [&](const kube::PodPointer& pod) {
+  const auto staying = filtered(before.pods, [&](const kube::PodPointer& pod) {
     return pod->name_space == set.name_space && !pod->spread.empty() &&
            set.pods.contains(pod->name) && !set.removed.contains(pod->name);
   });
@@ -42,19 +43,33 @@ std::optional<plan::Warning> broken_spread(const kube::SchedulingState& before,
   std::erase_if(after.pods, [&](const kube::PodPointer& pod) {
     return pod->name_space == set.name_space && set.removed.contains(pod->name);
   });
-  std::vector<std::string> stuck = unplaceable(after, staying);
-  std::erase_if(staying, [&](const kube::PodPointer& pod) { return !contains(stuck, pod->name); });
-  for (const std::string& name : unplaceable(before, staying)) std::erase(stuck, name);
-  if (stuck.empty()) return std::nullopt;
+  const auto newly_stuck = [&](kube::UnknownVolumes unknown) {
+    std::vector<std::string> stuck = unplaceable(after, staying, unknown);
+    const auto pods =
+        filtered(staying, [&](const kube::PodPointer& pod) { return contains(stuck, pod->name); });
+    for (const std::string& name : unplaceable(before, pods, unknown)) std::erase(stuck, name);
+    return stuck;
+  };
 
-  return plan::Warning{
-      "W-SPREAD-BROKEN",
-      plan::Severity::Danger,
-      fmt::format("after the scale-in, the pods of {} break their topology spread constraint, "
-                  "so {} would stay Pending after a restart. Keep more pods",
-                  set.name, listed(stuck, 3)),
-      {},
-      {}};
+  const std::vector<std::string> at_worst = newly_stuck(kube::UnknownVolumes::OnTheirNode);
+  if (at_worst.empty()) return std::nullopt;
+  const std::string cause = fmt::format(
+      "after the scale-in, the pods of {} break their topology spread constraint", set.name);
+  if (const auto stuck = newly_stuck(kube::UnknownVolumes::Anywhere); !stuck.empty()) {
+    return plan::Warning{"W-SPREAD-BROKEN",
+                         plan::Severity::Danger,
+                         fmt::format("{}, so {} would stay Pending after a restart. Keep more pods",
+                                     cause, listed(stuck, 3)),
+                         {},
+                         {}};
+  }
+  return plan::Warning{"W-SPREAD-UNKNOWN",
+                       plan::Severity::Warning,
+                       fmt::format("{}. If their volumes tie them to their zone, {} would stay "
+                                   "Pending after a restart. Give the volumes in --pvs",
+                                   cause, listed(at_worst, 3)),
+                       {},
+                       {}};
 }
 
 }  // namespace ballast::judge

@@ -22,6 +22,7 @@ struct ShrunkSet {
 };
 
 /// A danger if a pod of the set could start again in `before`, but not after the scale-in.
+/// If that depends on volumes that the inputs lack, a warning leaves the check open.
 std::optional<plan::Warning> broken_spread(const kube::SchedulingState& before,
                                            const ShrunkSet& set);
 
