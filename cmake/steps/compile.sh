@@ -5,8 +5,6 @@
 # - It uses ccache if that is installed. Paths below ROOT count as relative, so all checkouts share the cached objects.
 # - It saves the compiler's messages in OBJECT.log, so that CI can reject warnings without -Werror.
 export CCACHE_BASEDIR="$1"
-# Without this, ccache would preprocess each new unit before the compiler does.
-export CCACHE_DEPEND=1
 shift
 
 previous='' object=''

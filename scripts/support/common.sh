@@ -51,7 +51,7 @@ objects() { ninja -C "$root/build/$1" -t commands "${@:2}" | sed -n 's/.* -o \([
 # first_build_seconds PRESET TARGET...: the CPU time of the reference machine for the units that have no object yet.
 first_build_seconds() {
   local object unit bytes=0 seconds_per_mb=180
-  ! has_settings "$1" BALLAST_QUICK_BUILD=ON || seconds_per_mb=90
+  ! has_settings "$1" BALLAST_QUICK_BUILD=ON || seconds_per_mb=80
   for object in $(objects "$@"); do
     unit=build/$1/joined/$(basename "$object" .cpp.o)
     [[ -f build/$1/$object || ! -f $unit.bytes ]] || bytes=$((bytes + $(<"$unit.bytes")))
