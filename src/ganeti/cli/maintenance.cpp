@@ -268,8 +268,8 @@ std::string not_there_text(const Cluster& cluster, const State& state, const Not
 
 std::string left_text(const Cluster& cluster, const State& state, const InstanceLeft& left) {
   constexpr std::size_t kMostTold = 3;
-  std::vector<std::string> members;
-  for (const InstanceId id : left.set) members.push_back(instance_with_size(cluster, id));
+  const auto members =
+      mapped(left.set, [&](InstanceId id) { return instance_with_size(cluster, id); });
   std::string text = fmt::format("no node except {} can take {}{}", cluster[left.node].name,
                                  join(members, " and "), bond_text(cluster, left.set));
   std::vector<std::string> reasons;
