@@ -6,6 +6,7 @@ import json
 import re
 
 import databases
+import harness
 import yaml
 from appliers import has_helm
 from layouts import chart, commit, database, flux, helm_release, thing, write
@@ -104,7 +105,9 @@ def check_outputs(server, directory, layout, source, namespace):
 
 def check(server, directory, options):
     problems = []
-    for layout, source in itertools.product(["tidb", "fdb"] + ["chart"] * has_helm(server), SOURCES):
+    pairs = list(itertools.product(["tidb", "fdb"] + ["chart"] * has_helm(server), SOURCES))
+    # The sample has each layout with another source.
+    for layout, source in pairs if options.long or options.only else harness.sample(pairs, len(SOURCES) + 1):
         name = f"{layout}-{source}"
         if not re.search(options.only, name):
             continue

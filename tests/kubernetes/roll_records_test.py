@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """What the script of a roll takes from the cluster and from its lock: hostile text, other holders, and the records of earlier releases.
 
-The short form has every stored record, and a sample of the places for hostile text.
+The short form resumes every stored lock and directory, aborts each record once, and has a sample of the places for hostile text.
 """
 import copy
 import itertools
@@ -195,12 +195,15 @@ class Released(RecordTest):
                 (self.state / name).write_text(text)
 
     def test_records_are_resumed_and_aborted(self):
-        for (name, release), kind in itertools.product(RELEASED.items(), (Tidb, Fdb)):
-            for parts in (["lock"], ["directory"], ["lock", "directory"]):
+        all_parts = (["lock"], ["directory"], ["lock", "directory"])
+        for number, ((name, release), kind) in enumerate(itertools.product(RELEASED.items(), (Tidb, Fdb))):
+            for parts in all_parts if harness.IS_LONG else all_parts[:2]:
                 with self.subTest(kind.__name__, parts=parts, release=name):
                     self.restore_old_record(kind, *parts, release=release)
                     self.assertNotIn("is unknown", self.roll("--resume", *UPGRADE, status=0).stdout)
                     self.assert_done()
+            for parts in harness.sample(all_parts, 3, number):
+                with self.subTest(kind.__name__, parts=parts, release=name):
                     self.restore_old_record(kind, *parts, release=release)
                     self.roll("--abort", status=0)
                     self.assertEqual(self.cluster.leftovers(), [])
