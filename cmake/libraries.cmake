@@ -110,9 +110,16 @@ function(ballast_compile_libraries)
   endforeach()
 
   set(level -O3)
+  set(fewer_passes "")
   if(BALLAST_QUICK_BUILD)
     set(level -O1)
+    if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+      # These passes of -Og only polish the machine code, and take a twentieth of the compile time.
+      set(fewer_passes -fno-combine-stack-adjustments -fno-compare-elim -fno-cprop-registers -fno-dse -fno-forward-propagate
+        -fno-guess-branch-probability -fno-reorder-blocks -fno-shrink-wrap -fno-split-wide-types -fira-algorithm=priority -fira-region=one)
+    endif()
   endif()
+
   get_property(archives GLOBAL PROPERTY BALLAST_ARCHIVES)
   foreach(archive IN LISTS archives)
     get_target_property(sources ${archive} BALLAST_SOURCES)
@@ -120,7 +127,7 @@ function(ballast_compile_libraries)
     list(REMOVE_ITEM sources ${arg_HOT_LOOPS})
     list(REMOVE_ITEM hot_loops ${sources})
 
-    ballast_compile(${archive} ${archive} SOURCES ${sources})
+    ballast_compile(${archive} ${archive} OPTIONS ${fewer_passes} SOURCES ${sources})
     if(hot_loops)
       ballast_compile(${archive} ${archive}_loops OPTIONS ${level} -fno-math-errno -fno-trapping-math SOURCES ${hot_loops})
     endif()
