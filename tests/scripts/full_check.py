@@ -68,6 +68,20 @@ class FullCheck(unittest.TestCase):
         for change in ("true", "rm new.cpp"):
             self.assertIn("seeds", self.shell(f"{change}; missing_stages").split())
 
+    def test_a_pass_on_other_content_is_forgotten_after_a_failure_too(self):
+        self.shell('edit() { touch new.cpp; resumed_ctest --test-dir build; }; stage seeds recorded seeds edit', 1)
+        (self.root / "new.cpp").unlink()
+        self.assertEqual(self.started_tests(1), ["first", "second"])
+
+    def test_a_skipped_test_is_tried_again_and_named_at_the_release(self):
+        skipping = FILES["build/CTestTestfile.cmake"].replace("test -f fixed", "test -f fixed || (echo skipped: no browser; exit 77)")
+        (self.root / "build/CTestTestfile.cmake").write_text(skipping + "set_tests_properties(a/second PROPERTIES SKIP_RETURN_CODE 77)\n")
+        self.assertEqual(self.started_tests(0), ["first", "second"])
+        self.assertIn("a/second: no browser", self.shell(f"{ALL_PASS}; scripts/tag --dry-run 1.0.0"))
+        (self.root / "build/fixed").touch()
+        self.assertEqual(self.started_tests(0), ["second"])
+        self.assertNotIn("a/second", self.shell("scripts/tag --dry-run 1.0.0"))
+
     def test_a_release_demands_every_stage(self):
         self.assertIn("fuzz", self.shell("recorded seeds true; scripts/tag --dry-run 1.0.0", 1))
         self.shell(f"{ALL_PASS}; scripts/tag --dry-run 1.0.0")
