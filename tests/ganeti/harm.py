@@ -20,7 +20,8 @@ import sys
 UUID = "0a0a0a0a-1111-4222-8333-444444444444"
 SEARCH = ("--minimize=time", "--search-steps=10000")
 # The short form includes these. Their drains tempt a restart, or their second runs a repair that fixes nothing or gains little.
-HARD_SEEDS = {8, 428, 439, 896, 1204, 1252, 2346, 2919}
+# Seed 896 is such a case too, but takes longer than all of these together, so only the long form has it.
+HARD_SEEDS = {8, 428, 439, 1204, 1252, 2346, 2919}
 seen = collections.Counter()
 
 

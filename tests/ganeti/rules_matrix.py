@@ -5,7 +5,7 @@ each of its modes and forms, with and without storage units. Plans are replayed 
 page must tell the same steps; what a rule forbids is refused by its name, with figures. A rule that no plan without it would break proves
 nothing, so that is looked at, too. NO_SENSE lists the cells that are left out, and why.
 
-The exit status is 1 if a cell is wrong. The short form runs a fixed tenth of the cells. --only WORDS runs the cells whose name has all these words.
+The exit status is 1 if a cell is wrong. The short form runs a fixed twentieth of the cells. --only WORDS runs the cells whose name has all these words.
 """
 import argparse
 import json
@@ -67,7 +67,7 @@ class Matrix:
     def wants(self, *name):
         if self.only:
             return all(word in " ".join(name).split() for word in self.only)
-        return harness.IS_LONG or self.draw.random() < 0.1
+        return harness.IS_LONG or self.draw.random() < 0.05
 
     def fault(self, cell, why, run=None):
         self.faults.append(f"{' / '.join(cell)}: {why}" + (f"\n{' '.join(run.args)}\n{run.stdout[-1500:]}{run.stderr[-800:]}" if run else ""))

@@ -82,7 +82,7 @@ class Questions(unittest.TestCase):
             self.ask(*words, flag_of(policy), *output, status=status)
             if policy is DANGER:
                 self.ask(*words, *output, status=status)
-        for env in self.defaults(tool, *policy[:2]):
+        for env in harness.sample(self.defaults(tool, *policy[:2]), 2, self.questions):
             self.assertEqual(self.verdict(*words, status=status, env=env), verdict, (words, env))
         return verdict
 

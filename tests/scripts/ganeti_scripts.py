@@ -43,6 +43,8 @@ PLANS = {
     "hbal": "hbal -t data/ganeti/office.data --json",
     "hroller office": "hroller -t data/ganeti/office.data --force --json",
 }
+# These plans are long, so the short form only runs their scripts once.
+LARGE = ["hbal", "hroller office"]
 UNDONE = ["hbal with storage units", "hsqueeze off", "tier drbd"]
 MOST_INTERRUPTIONS = 40  # a plan with more commands is interrupted at a few of them only
 # Each stand-in hands its words to this process and then executes the shell code of the reply.
@@ -192,7 +194,7 @@ class Script:
         return holds
 
     def check(self):
-        if not self.check_whole_run():
+        if not self.check_whole_run() or (self.name in LARGE and not harness.IS_LONG):
             return
         count = len(self.changes)
         for stops in harness.sample(self.passes(range(count) if count <= MOST_INTERRUPTIONS else range(1, count - 1, count // 4)), offset=count):
