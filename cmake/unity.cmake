@@ -42,12 +42,17 @@ endfunction()
 
 # ballast_generate_early(TARGET FILE): a command that belongs only to TARGET would wait until all of its libraries are built.
 # Every target waits for all of these cheap commands. The units are then ready at once, and start in the order of their table.
+# A parent project runs only the commands of the libraries that it uses.
 add_custom_target(ballast_generate)
 function(ballast_generate_early target file)
   cmake_path(GET file STEM name)
   add_custom_target(ballast_generate_${name} DEPENDS "${file}")
-  add_dependencies(ballast_generate ballast_generate_${name})
-  add_dependencies(${target} ballast_generate)
+  if(PROJECT_IS_TOP_LEVEL)
+    add_dependencies(ballast_generate ballast_generate_${name})
+    add_dependencies(${target} ballast_generate)
+  else()
+    add_dependencies(${target} ballast_generate_${name})
+  endif()
 endfunction()
 
 # ballast_compile(TARGET NAME [OPTIONS FLAG...] SOURCES FILE...): like ballast_join, but file by file without BALLAST_UNITY.
