@@ -205,9 +205,8 @@ SchedulingState without_terminating(SchedulingState state) {
 }  // namespace
 }  // namespace admitting
 
-Successors::Successors(SchedulingState state, UnknownVolumes unknown)
-    : unknown_volumes_(unknown),
-      places_{.nodes = state.nodes,
+Successors::Successors(SchedulingState state)
+    : places_{.nodes = state.nodes,
               .pods = {},
               .daemon_sets = {},
               .volumes = {},
@@ -244,26 +243,30 @@ std::vector<StartObstacle> Successors::obstacles(const Successor& successor) {
     next = admitting::with_template(*stopped, *successor.recreated);
     stopped = &next;
   }
-  if (const std::string cause = placement_failure(*stopped, admitted.defaults); !cause.empty()) {
+  if (const std::string cause =
+          placement_failure(*stopped, admitted.defaults, successor.unknown_volumes);
+      !cause.empty()) {
     found.push_back(
         {StartObstacle::Stage::Scheduling,
          fmt::format("{}/{} would not start again ({})", stopped->name_space, stopped->name, cause),
          "remove the cordon or the taint, or restore the labels or the capacity that the pod "
          "needs"});
   } else if (successor.recreated != nullptr) {
-    if (auto doubt = lost_toleration(next, *successor.recreated, admitted.defaults))
+    if (auto doubt = lost_toleration(next, successor, admitted.defaults))
       found.push_back(std::move(*doubt));
   }
   return found;
 }
 
-std::optional<StartObstacle> Successors::lost_toleration(PodRules pod, const PodRules& recreated,
+std::optional<StartObstacle> Successors::lost_toleration(PodRules pod, const Successor& successor,
                                                          std::span<const DefaultRequest> defaults) {
   if (!node_index_.contains(pod.node)) return std::nullopt;
+  const PodRules& recreated = *successor.recreated;
   const Taint* taint =
       untolerated_taint(places_.nodes[node_index_.at(pod.node)], recreated.tolerations);
   pod.tolerations = recreated.tolerations;
-  if (taint == nullptr || placement_failure(pod, defaults).empty()) return std::nullopt;
+  if (taint == nullptr || placement_failure(pod, defaults, successor.unknown_volumes).empty())
+    return std::nullopt;
   return StartObstacle{
       StartObstacle::Stage::Scheduling,
       fmt::format("a webhook makes {}/{} tolerate the taint {} again, which its template does not",
@@ -302,7 +305,8 @@ std::vector<std::size_t> Successors::neighbours_of(std::size_t node) const {
 }
 
 std::string Successors::placement_failure(const PodRules& stopped,
-                                          std::span<const DefaultRequest> defaults) {
+                                          std::span<const DefaultRequest> defaults,
+                                          UnknownVolumes unknown) {
   if (!node_index_.contains(stopped.node)) return "";
   const std::size_t node = node_index_.at(stopped.node);
   const PodRules pod = pod_after(stopped, defaults);
@@ -320,8 +324,8 @@ std::string Successors::placement_failure(const PodRules& stopped,
   if (!pod.affinity.empty() ||
       !NodeFilter(places_, loads_, volumes, pod, &neighbours).accepts(node)) {
     const NodeFilter filter(places_, loads_, volumes, pod);
-    const bool is_tied = unknown_volumes_ == UnknownVolumes::OnTheirNode &&
-                         pod.claims.size() < stopped.claims.size();
+    const bool is_tied =
+        unknown == UnknownVolumes::OnTheirNode && pod.claims.size() < stopped.claims.size();
     if (is_tied ? !filter.accepts(node) : filter.feasible_nodes().empty()) {
       const std::string refusal = filter.refusal(node);
       const std::string place = volumes.bound_node(pod)

@@ -43,12 +43,16 @@ struct Workload {
   bool is_evicted = false;
 };
 
+/// Where a volume that the inputs lack is taken to be.
+enum class UnknownVolumes : std::uint8_t { Anywhere, OnTheirNode };
+
 struct Successor {
   const Workload* workload = nullptr;  ///< null if it is not known, or if nothing restricts it
   /// The stopped pod. Null if it is not known, or if a Scheduler follows it through a plan.
   const PodRules* stopped = nullptr;
   /// What its controller builds instead. Null if it is not known.
   const PodRules* recreated = nullptr;
+  UnknownVolumes unknown_volumes = UnknownVolumes::Anywhere;
 };
 
 struct StartObstacle {
@@ -61,14 +65,10 @@ struct StartObstacle {
   [[nodiscard]] bool is_certain() const { return !fix.empty(); }
 };
 
-/// Where a volume that the inputs lack is taken to be.
-enum class UnknownVolumes : std::uint8_t { Anywhere, OnTheirNode };
-
 class Successors {
  public:
   /// `state` has the nodes as they are when the new pods start.
-  explicit Successors(SchedulingState state = {},
-                      UnknownVolumes unknown = UnknownVolumes::Anywhere);
+  explicit Successors(SchedulingState state = {});
 
   /// Empty if the pod starts. The workload must outlive this object.
   std::vector<StartObstacle> obstacles(const Successor& successor);
@@ -84,13 +84,13 @@ class Successors {
                                    std::span<const DefaultRequest> defaults) const;
   [[nodiscard]] std::vector<std::size_t> neighbours_of(std::size_t node) const;
   /// Why no node accepts the pod; empty if one does.
-  std::string placement_failure(const PodRules& stopped, std::span<const DefaultRequest> defaults);
+  std::string placement_failure(const PodRules& stopped, std::span<const DefaultRequest> defaults,
+                                UnknownVolumes unknown);
 
-  /// The assumption about a toleration that `pod` cannot do without, but that `recreated` lacks.
-  std::optional<StartObstacle> lost_toleration(PodRules pod, const PodRules& recreated,
+  /// The assumption about a toleration that `pod` cannot do without, but its successor lacks.
+  std::optional<StartObstacle> lost_toleration(PodRules pod, const Successor& successor,
                                                std::span<const DefaultRequest> defaults);
 
-  UnknownVolumes unknown_volumes_;
   SchedulingState places_;  ///< only the nodes and the namespaces
   std::map<std::string, std::size_t> node_index_;
   /// The nodes of each value of each label that an anti-affinity uses.

@@ -7,7 +7,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cctype>
 #include <filesystem>
 #include <set>
 #include <string>
@@ -163,7 +162,7 @@ void declare_row(CLI::App& command, const cli::Option& option, PlannerBindings& 
   std::string help = option.help;
   if (!planners.takes(Operator::TidbV1, option.name)) help.insert(0, "FoundationDB: ");
   if (!planners.takes(Operator::Fdb, option.name)) help.insert(0, "TiDB: ");
-  help.front() = static_cast<char>(std::toupper(help.front()));
+  help = capitalized(help);
   const std::string letter = option.letter == 0 ? "" : fmt::format("-{},", option.letter);
   CLI::Option* passed =
       on_each_use(command, letter + "--" + option.name,

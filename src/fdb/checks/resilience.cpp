@@ -258,7 +258,7 @@ operators::Resilience resilience_of(const World& world) {
     found.hosts = 1;
     found.host_limit = "the free space of the other disks";
   }
-  if (found.hosts > 0 && found.headroom && found.headroom->has_spare && found.headroom->healed < 1)
+  if (found.hosts > 0 && found.headroom && found.headroom->overflows_after_failure())
     found.host_limit =
         "the free space of the other disks. If a failed host does not return soon, the copies of "
         "its data can fill them and stop all commits";

@@ -23,6 +23,9 @@ struct Headroom {
   double healed = 0;
   /// False if no host can be spared, so that the replicas of a failed one must wait for a new pod.
   bool has_spare = false;
+
+  /// Whether the database would start to restore those replicas, and run out of space.
+  [[nodiscard]] bool overflows_after_failure() const { return has_spare && healed < 1; }
 };
 
 struct ReplicaDisk {

@@ -4,32 +4,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "core/collect.hpp"
-#include "core/contains.hpp"
 #include "core/strings.hpp"
 #include "kube/successor.hpp"
 
 namespace ballast::judge {
-namespace {
-
-/// The names of those pods whose successors would find no node.
-std::vector<std::string> unplaceable(const kube::SchedulingState& objects,
-                                     const std::vector<kube::PodPointer>& pods,
-                                     kube::UnknownVolumes unknown) {
-  if (pods.empty()) return {};
-  kube::Successors successors(objects, unknown);
-  return filtered(
-      pods,
-      [&](const kube::PodPointer& pod) {
-        return std::ranges::any_of(successors.obstacles({.stopped = pod.get()}),
-                                   &kube::StartObstacle::is_certain);
-      },
-      [](const kube::PodPointer& pod) { return pod->name; });
-}
-
-}  // namespace
 
 std::optional<plan::Warning> broken_spread(const kube::SchedulingState& before,
                                            const ShrunkSet& set) {
@@ -43,12 +25,18 @@ std::optional<plan::Warning> broken_spread(const kube::SchedulingState& before,
   std::erase_if(after.pods, [&](const kube::PodPointer& pod) {
     return pod->name_space == set.name_space && set.removed.contains(pod->name);
   });
+  kube::Successors now(before);
+  kube::Successors afterwards(std::move(after));
   const auto newly_stuck = [&](kube::UnknownVolumes unknown) {
-    std::vector<std::string> stuck = unplaceable(after, staying, unknown);
-    const auto pods =
-        filtered(staying, [&](const kube::PodPointer& pod) { return contains(stuck, pod->name); });
-    for (const std::string& name : unplaceable(before, pods, unknown)) std::erase(stuck, name);
-    return stuck;
+    const auto is_newly_stuck = [&](const kube::PodPointer& pod) {
+      const auto is_stuck = [&](kube::Successors& successors) {
+        return std::ranges::any_of(
+            successors.obstacles({.stopped = pod.get(), .unknown_volumes = unknown}),
+            &kube::StartObstacle::is_certain);
+      };
+      return is_stuck(afterwards) && !is_stuck(now);
+    };
+    return filtered(staying, is_newly_stuck, [](const kube::PodPointer& pod) { return pod->name; });
   };
 
   const std::vector<std::string> at_worst = newly_stuck(kube::UnknownVolumes::OnTheirNode);

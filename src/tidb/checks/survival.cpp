@@ -57,10 +57,9 @@ void fold_new_servers(const Live& before, Live& after) {
 void check_space_to_restore(const Input& before, const Input& after, plan::Plan& plan) {
   const auto end = resilience_of(after).headroom;
   // Stores that cannot hold the data even without a failure have findings of their own.
-  if (!plan.blocked.empty() || !end || !end->has_spare || end->healed >= 1 || end->intact < 1)
-    return;
+  if (!plan.blocked.empty() || !end || !end->overflows_after_failure() || end->intact < 1) return;
   const auto start = resilience_of(before).headroom;
-  if (!start || !start->has_spare || start->healed < 1) return;
+  if (!start || !start->has_spare || start->overflows_after_failure()) return;
 
   plan.warnings.push_back(
       {"W-RESTORE-SPACE",
