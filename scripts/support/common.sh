@@ -3,6 +3,9 @@
 # shellcheck shell=bash
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+# The time limit of one test in its long form.
+# shellcheck disable=SC2034 # The scripts that source this file use it.
+long_test_seconds=7200
 cd_root() { cd "$root"; }
 say() { echo "${0##*/}: $*" >&2; }
 . "$root/scripts/support/dependencies.sh"

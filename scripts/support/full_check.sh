@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # The stages of `scripts/check full`, and the record of those that have passed.
-# shellcheck shell=bash disable=SC2154 # common.sh sets root.
+# shellcheck shell=bash disable=SC2154 # common.sh sets root and long_test_seconds.
 
 # The cheap stages and those that find the most come first. .github/workflows/full.yml has a job for each.
 full_stages=(sweeps long seeds tsan asan fuzz clang dev arm64 macos manual)
@@ -59,7 +59,7 @@ resumed_ctest() {
   local passed=${stage_log%.log}.tests report=${stage_log%.log}.xml if_none=error
   sed -nE 's/^ *[0-9]+\/[0-9]+ Test +#[0-9]+: ([^ ]+) \.* +Passed .*/\1/p' "$stage_log" >"$passed"
   [ ! -s "$passed" ] || if_none=ignore
-  ctest "--no-tests=$if_none" --exclude-from-file "$passed" --output-on-failure -j "$(nproc)" --timeout 7200 --output-junit "$report" "$@" |
+  ctest "--no-tests=$if_none" --exclude-from-file "$passed" --output-on-failure -j "$(nproc)" --timeout "$long_test_seconds" --output-junit "$report" "$@" |
     tee -a "$stage_log" || return 1
   python3 "$root/scripts/support/skipped_tests.py" "$report" | tee "${stage_log%.log}.skipped"
 }
