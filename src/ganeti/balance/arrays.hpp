@@ -256,7 +256,7 @@ constexpr const DemandRow& row_of_demand(Demand demand) {
 }
 
 static_assert(std::ranges::all_of(kMetrics.items,
-                                  [](const Metric& metric) {
+                                  [](const auto& metric) {
                                     return metric.demand == Demand::None ||
                                            row_of_demand(metric.demand).demand == metric.demand;
                                   }),
