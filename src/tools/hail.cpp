@@ -134,12 +134,6 @@ void add_storage_info(ganeti::AllocatorAnswer& found, const ganeti::Snapshot& sn
                       const ganeti::Request& request, const std::string& staleness) {
   const bool explains = !found.success && !snapshot.cluster.storage_file.empty();
   std::string more = explains ? storage_shortage_text(snapshot, request) : "";
-  if (explains && more.empty() && found.info.find("FailN1") != std::string::npos) {
-    more =
-        " FailN1: the instance fits, but then the other nodes would lack the memory or the space "
-        "in the same storage units to take over if a node failed. To skip this check, pass "
-        "--no-capacity-checks, or add -no-capacity-checks to the allocator's parameters.";
-  }
   if (!staleness.empty()) more += " Warning: " + staleness;
   if (!more.empty()) found.info += "." + more;
 }

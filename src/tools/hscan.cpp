@@ -49,7 +49,7 @@ class Scanner {
     auto snapshot = read_luxi(*answers, settings_.load.ignore_storage);
     return finish(std::string(kLocal), std::move(snapshot), [&](const ganeti::Cluster& cluster) {
       return query_storage(*client, cluster,
-                           std::chrono::seconds(settings_.source.timeout_seconds));
+                           {std::chrono::seconds(settings_.source.timeout_seconds)});
     });
   }
 

@@ -44,11 +44,23 @@ class Live(Sources):
         done = self.on_master("hscan", "--storage")
         self.check(done.returncode == 0, "hscan --storage", done.stdout + done.stderr)
         self.cluster.gnt("gnt-cluster", "modify", "--default-iallocator-params", f"storage-from={self.work}/LOCAL.data")
+        self.allocate_in_group()
         for number in range(1, 11):
             done = self.add(f"instance{number}")
             self.check(done.returncode == 0, f"gnt-instance add with vg=ssd, {number} of 10", done.stderr)
         self.rejected("instance11", 30720, "needs 30720 MiB in lvm-vg/ssd. Available: 25600 MiB on node")
-        self.rejected("instance11", DISK_MIB, "to take over if a node failed")
+        self.rejected("instance11", DISK_MIB, "could not be recreated on another node")
+
+    def allocate_in_group(self):
+        """Afterwards, the cluster has one node group again."""
+        self.cluster.gnt("gnt-group", "add", "second")
+        self.cluster.gnt("gnt-group", "assign-nodes", "second", "node2", "node3")
+        done = self.cluster.add_instance("instance13", "-t", "sharedfile", "-s", "16M", "-B", "memory=64M,vcpus=1", "-g", "second")
+        self.check(done.returncode == 0, "hail places a sharedfile instance in a named group", done.stderr)
+        self.check(self.places().get("instance13") in ("node2", "node3"), "on a node of that group", str(self.places()))
+        self.cluster.gnt("gnt-instance", "remove", "-f", "instance13")
+        self.cluster.gnt("gnt-group", "assign-nodes", "default", "node2", "node3")
+        self.cluster.gnt("gnt-group", "remove", "second")
 
     def rejected(self, name, mib, reason):
         done = self.add(name, mib)

@@ -114,6 +114,10 @@ class Master:
         assert fields == ["status", "opresult"]
         return [list(self.look(number)) for number in numbers]
 
+    @staticmethod
+    def on_CancelJob(*_):
+        return [False, "the job is running"]
+
     def web(self, handler):
         if handler.headers.get("Authorization") != "Basic YWRtaW46c2VjcmV0":  # admin:secret
             return 401, {}, b"{}"

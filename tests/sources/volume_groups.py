@@ -21,6 +21,30 @@ class NoQueries(FakeMaster):
         raise JobFailure("no storage today")
 
 
+class StalledQueue(FakeMaster):
+    is_stalled = False
+
+    def run_job(self, opcodes):
+        number = super().run_job(opcodes)
+        if self.is_stalled:
+            self.jobs[number] = ["queued", [None]]
+        return number
+
+
+class WithFirmware(FakeMaster):
+    """The last disk of each instance is its firmware disk. Ganeti 4.0 says so in its disk objects and in the field disk.roles."""
+    has_field = True
+
+    def roles(self, name):
+        return ["data"] * (len(self.instances[name]["disks"]) - 1) + ["firmware"]
+
+    def instance_row(self, name):
+        return super().instance_row(name) | ({"disk.roles": self.roles(name)} if self.has_field else {})
+
+    def disk_objects(self, name):
+        return [disk | {"role": role} for disk, role in zip(super().disk_objects(name), self.roles(name), strict=True)]
+
+
 def crowded(kind=FakeMaster, group="ssd"):
     master = kind(GROUPS)
     for i in range(6):
@@ -51,6 +75,30 @@ class VolumeGroupTest(MasterTest):
 
 
 class Live(VolumeGroupTest):
+    def test_hcheck_uses_the_storage_file_if_the_queue_is_stalled(self):
+        master = crowded(StalledQueue)
+        path = self.work / "var/lib/ballast/LOCAL.data"
+        path.parent.mkdir(parents=True)
+        path.write_text(self.scanned(master, "--storage"))
+        words = ("hcheck", "--no-simulation", "--machine-readable")
+        expected = self.succeed(*words, master=master).stdout
+        master.is_stalled = True
+        done = self.succeed(*words, master=master)
+        self.assertEqual(done.stdout, expected)
+        self.assertIn(f"did not finish within 10 s. Using {path} instead.", done.stderr)
+        report = json.loads(self.run_tool("hcheck", "--doctor", "--json", "--timeout=1", master=master).stdout)
+        self.assertIn("mirror-state-unknown", [finding["code"] for finding in report["findings"]])
+        self.assertEqual([status for status, _ in master.jobs.values() if status != "success"], ["canceled"] * 3)
+
+    def test_hscan_records_the_firmware_disk(self):
+        master = WithFirmware(GROUPS)
+        master.add("uefi", "drbd", ["n1", "n2"], [(10240, "xenvg"), (32, "xenvg")])
+        master.add("pool", "rbd", ["n1"], [(10240, "rbd"), (32, "rbd")])
+        self.assertRegex(self.scanned(master), r"\nuefi\|.*\|firmware_size=160\npool\|.*\|firmware_size=32\n")
+        for master.has_field in (True, False):
+            self.assertRegex(self.scanned(master, "--storage"), r"\nuefi\|.*;32,drbd8,xenvg,firmware;.*\npool\|.*\|firmware_size=32\|")
+        self.assertNotIn("firmware", self.scanned(master))
+
     def test_exec_respects_both_volume_groups(self):
         master = crowded()
         self.assertEqual(self.succeed("hbal", "-X", master=master).stderr, "")

@@ -161,6 +161,11 @@ class FakeMaster:
         status = self.on_poll() if fields == ["status"] and self.job_row(ids[0])["summary"] != ["INSTANCE_QUERY_DATA"] else None
         return [[status or self.job_row(i).get(field) for field in fields] for i in ids]
 
+    def call_CancelJob(self, number, _):
+        if self.jobs[number][0] == "queued":
+            self.jobs[number][0] = "canceled"
+        return [True, ""]
+
     def run_job(self, opcodes):
         status, results = "success", []
         try:

@@ -61,10 +61,10 @@ class Answering {
     auto choice = choose(wanted, request.wanted.group, scope_);
     if (!choice) return fail_with(choice.error());
     answer_.info = join(choice->messages, ", ");
-    if (!choice->solution.chosen) return fail_with(answer_.info);
+    if (!choice->solution.chosen) return fail_with(answer_.info + choice->solution.obstacle);
     succeed();
     answer_.result = choice->solution.chosen->nodes;
-    if (request.wanted.group || engine_.is_dedicated) keep_nodes_of(choice->group);
+    if (request.wanted.group || engine_.is_dedicated) listed_group_ = choice->group;
     for (const auto& [node, state] : choice->solution.chosen->states) put(node, state);
     const Record& placed = choice->solution.chosen->record;
     first_.push_back({*placed.instance, placed.placement});
@@ -73,27 +73,25 @@ class Answering {
   void operator()(const MultiAllocateRequest& request) {
     MultiAllocateResult result;
     const ScopedCluster initial = scope_;
+    std::string obstacle;
     for (const NewInstance& one : request.wanted) {
-      const bool starts_anew = engine_.is_dedicated && one.group;
-      const ScopedCluster& before = starts_anew ? initial : scope_;
-      if (watch_.allocation) watch_.allocation(before, one);
-      auto choice = choose(as_wanted(one), one.group, before);
+      if (watch_.allocation) watch_.allocation(scope_, one);
+      auto choice = choose(as_wanted(one), one.group, scope_);
       if (!choice) {
         scope_ = initial;
         return fail_with(choice.error());
       }
       if (!choice->solution.chosen) {
-        const std::string text =
-            starts_anew ? describe(cluster_, choice->solution) : join(choice->messages, ", ");
-        result.failed.push_back({one.instance.name, text, std::nullopt});
+        result.failed.push_back({one.instance.name, join(choice->messages, ", "), std::nullopt});
+        obstacle = choice->solution.obstacle;
         continue;
       }
       result.placed.push_back({one.instance.name, choice->solution.chosen->nodes});
-      if (one.group || engine_.is_dedicated) keep_nodes_of(choice->group);
+      if (one.group || engine_.is_dedicated) listed_group_ = choice->group;
       accept(scope_, store_, *choice->solution.chosen);
     }
     answer_.info = std::to_string(result.failed.size()) + " instances failed to allocate and " +
-                   std::to_string(result.placed.size()) + " were allocated successfully";
+                   std::to_string(result.placed.size()) + " were allocated successfully" + obstacle;
     succeed();
     answer_.result = std::move(result);
   }
@@ -120,7 +118,7 @@ class Answering {
     answer_.info = describe(cluster_, solution);
     if (!solution.chosen) {
       scope_.states[primary.index()] = before;
-      return fail_with(answer_.info);
+      return fail_with(answer_.info + solution.obstacle);
     }
     succeed();
     answer_.result = SecondaryResult{solution.chosen->nodes.back()};
@@ -181,7 +179,7 @@ class Answering {
   }
 
   AllocatorAnswer take() {
-    answer_.nodes = scope_.nodes;
+    answer_.nodes = listed_group_.is_none() ? scope_.nodes : nodes_of_group(scope_, listed_group_);
     answer_.state.nodes.resize(cluster_.nodes.size());
     for (const NodeId node : scope_.nodes) answer_.state.nodes[node.index()] = scope_[node];
     if (!options_.lists_instances) return std::move(answer_);
@@ -211,13 +209,6 @@ class Answering {
     const auto found = find_group(cluster_, *group);
     if (!found) return std::unexpected(found.error());
     return try_group(scope, wanted, engine_, *found);
-  }
-
-  /// All instances, one group's nodes.
-  void keep_nodes_of(GroupId group) {
-    InstanceMap all = std::move(scope_.instances);
-    scope_ = part_of_scope(scope_, group);
-    scope_.instances = std::move(all);
   }
 
   static Instance as_mirrored(const Cluster& cluster, GroupId group, const Instance& instance) {
@@ -347,6 +338,7 @@ class Answering {
   EngineOptions engine_;
   std::deque<std::vector<Instance>> by_group_;  ///< placed records point into it
   Instance mirrored_;
+  GroupId listed_group_;  ///< If it is set, the final node table has only this group, as in htools.
   std::vector<InstanceAfter> first_;
   AllocatorAnswer answer_;
 };
@@ -507,7 +499,11 @@ Outcome<GroupChoice> choose_group(const ScopedCluster& scope, const WantedInstan
   }
   if (groups.empty() && !options.is_dedicated)
     return std::unexpected(no_groups_text(scope, allowed));
-  return std::unexpected(join(messages, ", "));
+  std::string text = join(messages, ", ");
+  for (const Tried& one : tried) {
+    if (one.outcome) text += one.outcome->obstacle;
+  }
+  return std::unexpected(std::move(text));
 }
 
 Outcome<GroupChoice> try_group(const ScopedCluster& scope, const WantedInstance& wanted,
@@ -550,12 +546,8 @@ NewOnShared::NewOnShared(const ScopedCluster& before, const Record& wanted)
                  mirroring_of(wanted.instance->disk_template) == Mirroring::External) {
   if (!is_shared_) return;
   taken_ = before;
-  State state;
-  for (const NodeState* one : before.states)
-    state.nodes.push_back(one == nullptr ? NodeState() : *one);
-  take_shared_storage(*before.cluster, state, wanted.ref(), NodeId());
   for (const NodeId node : before.nodes) {
-    store_.push_back(std::move(state.nodes[node.index()]));
+    take_shared_units((*before.cluster)[node], store_.emplace_back(before[node]), *wanted.instance);
     taken_.states[node.index()] = &store_.back();
   }
 }

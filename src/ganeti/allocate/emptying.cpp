@@ -24,9 +24,9 @@ State state_of(const ScopedCluster& scope) {
   return state;
 }
 
-bool lacks_secondary(const ScopedCluster& scope, const Record& record) {
+bool lacks_secondary(const Record& record) {
   return has_secondary(record.instance->disk_template) && !record.instance->is_forthcoming &&
-         !scope.has(record.placement.secondary);
+         record.placement.secondary.is_none();
 }
 
 }  // namespace
@@ -38,9 +38,9 @@ class CapacitySummary {
   explicit CapacitySummary(const ScopedCluster& scope)
       : scope_(scope),
         records_(scope.instances),
-        key_(scope.instances.count()),
+        key_(scope.instances.next_key()),
         check_({*scope.cluster, &records_}, state_of(scope), scope.nodes) {
-    is_usable = !is_key_taken() && std::ranges::none_of(scope.nodes, [&](NodeId node) {
+    is_usable = std::ranges::none_of(scope.nodes, [&](NodeId node) {
       return limits::has_other_hard_limit({*scope.cluster, node, scope[node]});
     });
     if (!is_usable) return;
@@ -52,7 +52,7 @@ class CapacitySummary {
       is_hopeless_ = is_hopeless_ || verdict == Verdict::Fails;
       // If htools may die, the order of the nodes decides whether it does.
       for (const InstanceId id : scope[node].primaries)
-        is_usable = is_usable && !lacks_secondary(scope, records_.at(id.value()));
+        is_usable = is_usable && !lacks_secondary(records_.at(id.value()));
     }
     for (const NodeId node : node_ids(*scope.cluster))
       least_left_.push_back(check_.simulator().least_left(node));
@@ -61,7 +61,7 @@ class CapacitySummary {
 
   /// Whether only the unsure nodes and the record's primary have to be examined.
   [[nodiscard]] bool covers(const Record& record) const {
-    return is_usable && record.own_id.is_none() && !lacks_secondary(scope_, record) &&
+    return is_usable && record.own_id.is_none() && !lacks_secondary(record) &&
            record.instance->memory_mib >= 0 && record.instance->disk_mib >= 0;
   }
 
@@ -107,9 +107,6 @@ class CapacitySummary {
   std::vector<NodeId> unsure;
 
  private:
-  /// Like htools, the candidate then replaces another instance.
-  [[nodiscard]] bool is_key_taken() const { return key_.index() < scope_.instances.slots().size(); }
-
   /// Whether the secondary has the memory for the record in addition to that of any failure.
   [[nodiscard]] bool is_easy_failover(const Record& record) const {
     const Cluster& cluster = *scope_.cluster;
@@ -126,11 +123,6 @@ class CapacitySummary {
   std::invoke_result_t<Ask> with(const Candidate& candidate, const Ask& ask) {
     const Record& record = *candidate.record;
     records_.set(key_.value(), record);
-    if (is_key_taken()) {
-      check_.simulator().replaced(key_);
-      check_.trial().make(key_, {{}, 0, record.placement});
-      check_.trial().forget();
-    }
     states_.resize(candidate.changes.size());
     for (std::size_t i = 0; i < states_.size(); ++i) {
       states_[i].first = candidate.changes[i].node;

@@ -114,8 +114,7 @@ namespace ballast::ganeti {
 enum class Evacuation {
   Possible,
   Impossible,
-  ReferenceWouldDie,  ///< a DRBD instance without secondary, or with one outside of the nodes that
-                      ///< are looked at
+  ReferenceWouldDie,  ///< a DRBD instance without secondary
 };
 
 /// Who found no other place, and why: one refusal per node that was tried.

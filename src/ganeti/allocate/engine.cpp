@@ -137,6 +137,26 @@ std::optional<Chosen> chosen_by_placer(const ScopedCluster& before, const Record
   return chosen;
 }
 
+/// Why the best candidate fails the global N+1 check. The searches only count such candidates.
+std::string n1_obstacle(const ScopedCluster& scope, const Record& wanted,
+                        const Candidates& candidates, EngineOptions options) {
+  options.capacity_checks = false;
+  const std::optional<Chosen> best = search_candidates(scope, wanted, candidates, options).chosen;
+  if (!best) return "";
+  std::vector<ChangedNode> changes;
+  for (const auto& [node, state] : best->states) changes.push_back({node, &state});
+  const auto stuck = CapacityTest(scope).first_stuck({changes, &best->record});
+  if (!stuck) return "";
+
+  const Instance& instance = *stuck->instance;
+  std::string_view rescue = "be recreated on another node";
+  if (has_secondary(instance.disk_template)) rescue = "start on its secondary node";
+  if (is_shared_for_evacuation(instance.disk_template)) rescue = "start on another node";
+  return fmt::format(". If {} failed, {} ({} MiB of memory, {} MiB of disk) could not {}",
+                     (*scope.cluster)[stuck->node].name, instance.name, instance.memory_mib,
+                     instance.disk_mib, rescue);
+}
+
 }  // namespace
 
 Solution search_candidates(const ScopedCluster& scope, const Record& wanted,
@@ -146,6 +166,9 @@ Solution search_candidates(const ScopedCluster& scope, const Record& wanted,
   Solution solution = candidates.is_pair
                           ? search_pairs(scope, wanted, candidates, options)
                           : search_singles(scope, wanted, candidates.primaries, options);
+  if (!solution.chosen && options.capacity_checks &&
+      solution.failures[static_cast<std::size_t>(FailReason::N1)] > 0)
+    solution.obstacle = n1_obstacle(scope, wanted, candidates, options);
   if (!solution.chosen || !scope.cluster->has_storage) return solution;
   if (auto chosen = chosen_by_placer(scope, wanted, candidates, options))
     solution.chosen = std::move(chosen);
@@ -153,7 +176,7 @@ Solution search_candidates(const ScopedCluster& scope, const Record& wanted,
 }
 
 void accept(ScopedCluster& scope, StateStore& store, const Chosen& chosen) {
-  const std::int32_t key = scope.instances.count();
+  const std::int32_t key = scope.instances.next_key();
   Record placed = chosen.record;
   placed.is_new = false;  // its size is taken: whoever moves it now moves what exists
   scope.instances.set(key, placed);

@@ -48,6 +48,9 @@ struct Solution {
   std::optional<Chosen> chosen;
   std::array<std::int64_t, kReasons> failures{};
   std::int64_t successes = 0;
+  /// If only the global N+1 check leaves no candidate: a sentence for the end of the response that
+  /// names the instance without a place. It starts with the full stop of the text before it.
+  std::string obstacle{};
 };
 
 /// "score: ..., successes ..." or "No valid allocation solutions, ...".

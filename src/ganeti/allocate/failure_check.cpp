@@ -19,10 +19,14 @@ class FailureCheck::Departure {
   Departure(FailureCheck& check, NodeId node) : check_(check), node_(node) {}
 
   std::optional<Evacuation> fail_over(InstanceId id) {
-    if (std::ranges::binary_search(check_.nodes_, check_.state()[id].secondary))
-      return unless_home(id, check_.fail_over(id));
-    check_.stuck_ = StuckInstance{id, {}};
-    return Evacuation::ReferenceWouldDie;
+    const NodeId secondary = check_.state()[id].secondary;
+    if (secondary.is_none()) {
+      check_.stuck_ = StuckInstance{id, {}};
+      return Evacuation::ReferenceWouldDie;
+    }
+    // A secondary in another node group reserves the memory itself, and takes none from this one.
+    if (!std::ranges::binary_search(check_.nodes_, secondary)) return std::nullopt;
+    return unless_home(id, check_.fail_over(id));
   }
 
   /// Offline nodes are targets too, because htools does not leave them out.
@@ -191,14 +195,11 @@ Rescued FailureSteps::rescued(InstanceId id, std::span<const NodeId> targets, bo
 
 std::vector<NodeId> FailureSteps::screened(InstanceId id, std::span<const NodeId> targets,
                                            bool is_restart) {
-  const Cluster& cluster = rescue_.cluster;
   if (targets.size() < kLeastScreened || !scope_ || !simulator_.has_scores()) return {};
   std::vector<NodeId> allowed(targets.begin(), targets.end());
   if (!is_restart) {
     const InstanceRef ref = ref_of(id);
-    std::erase_if(allowed, [&](NodeId node) {
-      return rescue_.pin_against(ref, node) || check_policy(cluster, node, cluster[id]);
-    });
+    std::erase_if(allowed, [&](NodeId node) { return rescue_.pin_against(ref, node).has_value(); });
   }
   return simulator_.promising_targets(id, is_restart, *scope_, allowed);
 }
@@ -226,7 +227,6 @@ Attempt moved_by(const Rescue& rescue, const InstanceRef& ref, Move move) {
 
 std::expected<NodeState, Refusal> made_on(const Rescue& rescue, const InstanceRef& ref,
                                           NodeId target) {
-  if (auto no = check_policy(rescue.cluster, target, *ref.instance)) return std::unexpected(*no);
   if (auto no = rescue.pin_against(ref, target)) return std::unexpected(*no);
   NodeState state = rescue.nodes.at(target);
   if (auto no = add_primary(rescue.cluster, target, state, ref, Checks::Hard))

@@ -39,6 +39,7 @@ struct Rescue {
                                 const ScoreSheet& sheet) const;
   /// Made anew, as its disks are lost, on the target that gives the best score; the last is tried
   /// first. That node alone changes: the instance also stays in the list of its old one.
+  /// The instance policy does not apply, because it only admits new instances.
   [[nodiscard]] Rescued recreate(const InstanceRef& instance, std::span<const NodeId> targets,
                                  const ScoreSheet& sheet) const;
 };

@@ -57,7 +57,6 @@ FailureSimulator::FailureSimulator(const Roster& roster, const State& state,
     members_[node.group.index()].push_back(id);
     has_migration_tags_ = has_migration_tags_ || !node.migration_tags.empty();
     has_location_tags_ = has_location_tags_ || !node.location_tags.empty();
-    has_exclusive_storage_ = has_exclusive_storage_ || node.has_exclusive_storage;
   }
   // The allocator asks about every node, and reading in index order avoids most cache misses.
   const auto records = roster.records ? roster.records->slots() : std::span<const Record>();
@@ -71,11 +70,6 @@ void FailureSimulator::changed(NodeId node) {
   residents_[node.index()].reset();
   if (!is_unread_[node.index()]) unread_.push_back(node);
   is_unread_[node.index()] = true;
-}
-
-void FailureSimulator::replaced(InstanceId id) {
-  if (id.index() < footprints_.size()) footprints_[id.index()] = nullptr;
-  for (auto& residents : residents_) residents.reset();
 }
 
 // A new record of the allocator stays in the list of a node that it has left, which changes the
@@ -220,12 +214,9 @@ Verdict FailureSimulator::judge_homeless(int spare) {
   sum_.assign(arrays_.resources(), 0);
   const std::size_t count = leaving_->shared.size() + leaving_->fixed.size();
   for (std::size_t position = 0; position < count; ++position) {
-    // Without exclusive storage, the policy says the same on every node of the group.
-    if (!has_exclusive_storage_ && breaks_policy(position, failed_)) return Verdict::Fails;
     const Footprint& footprint = footprint_at(position);
     // Of equal instances in a row, the last one has the least choice.
-    const bool is_repeated = !has_exclusive_storage_ && position + 1 < count &&
-                             position + 1 != leaving_->shared.size() &&
+    const bool is_repeated = position + 1 < count && position + 1 != leaving_->shared.size() &&
                              footprint.needs == footprint_at(position + 1).needs;
     const Verdict verdict = is_repeated ? Verdict::Holds : judge_one(position, spare);
     if (verdict == Verdict::Fails) return verdict;
@@ -238,14 +229,9 @@ Verdict FailureSimulator::judge_homeless(int spare) {
   return uncertain_ == 0 ? Verdict::Holds : Verdict::Unknown;
 }
 
-bool FailureSimulator::breaks_policy(std::size_t position, NodeId node) const {
-  return !is_restarted(position) && check_policy(cluster_, node, roster_[homeless(position)]);
-}
-
 bool FailureSimulator::is_target(std::size_t position, NodeId node) const {
-  return node != failed_ && !(has_exclusive_storage_ && breaks_policy(position, node)) &&
-         !(has_migration_tags_ && is_restarted(position) &&
-           check_migration(cluster_, failed_, node));
+  return node != failed_ && !(has_migration_tags_ && is_restarted(position) &&
+                              check_migration(cluster_, failed_, node));
 }
 
 // The instance finds no node only if the earlier ones fill every node on which it fits now. They

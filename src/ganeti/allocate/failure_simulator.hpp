@@ -35,8 +35,6 @@ class FailureSimulator {
 
   /// Call after the node has changed, and after instances were removed from the state's end.
   void changed(NodeId node);
-  /// Call after the id has come to stand for another instance.
-  void replaced(InstanceId id);
   /// Decides by counting alone. Fails stays true when instances are added. Holds stays true if any
   /// `spare` other nodes receive instances, as long as the failovers remain possible.
   [[nodiscard]] Verdict count(NodeId node, int spare = 0);
@@ -91,7 +89,6 @@ class FailureSimulator {
   [[nodiscard]] const Footprint& footprint_at(std::size_t position) const {
     return *footprints_[homeless(position).index()];
   }
-  [[nodiscard]] bool breaks_policy(std::size_t position, NodeId node) const;
   [[nodiscard]] bool is_target(std::size_t position, NodeId node) const;
 
   const Cluster& cluster_;
@@ -110,7 +107,6 @@ class FailureSimulator {
   std::int64_t work_ = 0;
   bool has_migration_tags_ = false;
   bool has_location_tags_ = false;
-  bool has_exclusive_storage_ = false;
   bool has_forthcoming_ = false;
   bool are_scores_read_ = false;
 

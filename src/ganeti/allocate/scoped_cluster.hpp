@@ -95,8 +95,7 @@ struct Record {
   [[nodiscard]] InstanceRef ref() const { return {own_id, instance, placement, is_new}; }
 };
 
-/// Key -> record. A new record goes under the key "number of entries", which can be taken where the
-/// map is a part of the cluster.
+/// Key -> record. The map of one node group has gaps where the other instances are.
 class InstanceMap {
  public:
   void set(std::int32_t key, const Record& record) {
@@ -114,6 +113,7 @@ class InstanceMap {
     return records_[static_cast<std::size_t>(key)];
   }
   [[nodiscard]] std::int32_t count() const { return count_; }
+  [[nodiscard]] std::int32_t next_key() const { return static_cast<std::int32_t>(records_.size()); }
   [[nodiscard]] std::span<const Record> slots() const { return records_; }
 
  private:

@@ -8,6 +8,7 @@
 #include "core/strings.hpp"
 #include "ganeti/backend/objects.hpp"
 #include "ganeti/loading/pipeline.hpp"
+#include "ganeti/loading/unlimited_units.hpp"
 #include "ganeti/model/lookup.hpp"
 #include "ganeti/model/storage_units.hpp"
 
@@ -139,10 +140,13 @@ class DocumentReader {
   Snapshot snapshot_;
 };
 
-/// The request's tags become symbols before the pipeline numbers them, so that new instances can be
-/// held against nodes.
-void note_tags(Value request, std::vector<std::string>& symbols) {
+/// The pipeline needs to know two things about the new instances: their tags, which it numbers with
+/// those of the nodes, and whether their disks need a unit that no existing instance has.
+void announce_new_instances(Value request, Cluster& cluster) {
+  std::vector<std::string>& symbols = cluster.symbols;
   const auto note = [&](Value object) {
+    if (const auto kind = json::required(object, "disk_template", to_disk_template))
+      add_unlimited_unit(cluster, *kind);
     const Value tags = object.member("tags");
     if (tags.is_missing()) return;
     const auto texts = json::to_strings(tags);
@@ -182,7 +186,7 @@ Result<IallocatorDocument> read_iallocator(std::string_view text,
     if (const Status status = options.prepare(result.snapshot); !status)
       return fail(status.error());
   }
-  note_tags(reader.request(), result.snapshot.cluster.symbols);
+  announce_new_instances(reader.request(), result.snapshot.cluster);
   PipelineOptions pipeline;
   pipeline.static_kvm_memory = options.static_kvm_memory;
   pipeline.default_storage = options.default_storage;
@@ -272,7 +276,9 @@ class RequestReader {
   NewInstance start_instance(FieldReader<>& description) {
     NewInstance wanted;
     description.read(wanted.instance.name, "name");
-    data_.unowned().read_optional(wanted.group, "group_name");
+    // Ganeti names the group for each instance of a batch, but htools reads it only for the whole.
+    description.unowned().read_optional(wanted.group, "group_name");
+    if (!wanted.group) data_.unowned().read_optional(wanted.group, "group_name");
     return wanted;
   }
 

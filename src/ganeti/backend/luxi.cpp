@@ -98,7 +98,7 @@ namespace {
 
 using json::Value;
 
-// Each list ends with the fields that htools does not ask for: "storage", the last four of an
+// Each list ends with the fields that htools does not ask for: "storage", the last five of an
 // instance, and "diskparams".
 constexpr std::array<std::string_view, 19> kNodeFields{
     "name",       "mtotal",     "mnode",
@@ -109,11 +109,11 @@ constexpr std::array<std::string_view, 19> kNodeFields{
     "sptotal",    "spfree",     "ndp/cpu_speed",
     "storage"};
 
-constexpr std::array<std::string_view, 18> kInstanceFields{
+constexpr std::array<std::string_view, 19> kInstanceFields{
     "name",           "disk_usage",  "be/memory",     "be/vcpus",        "status",
     "pnode",          "snodes",      "tags",          "be/auto_balance", "disk_template",
     "be/spindle_use", "disk.sizes",  "disk.spindles", "forthcoming",     "be/always_failover",
-    "hypervisor",     "admin_state", "be/minmem"};
+    "hypervisor",     "admin_state", "be/minmem",     "disk.roles"};
 
 constexpr std::array<std::string_view, 6> kGroupFields{"uuid",    "name", "alloc_policy",
                                                        "ipolicy", "tags", "diskparams"};
@@ -228,7 +228,7 @@ Status LuxiReader::read_node(const LuxiRow& row) {
 Status LuxiReader::read_instance(const LuxiRow& row) {
   Instance instance;
   const Cells cells{row, kInstanceFields, "Instance", instance.name};
-  if (auto status = start_row(cells, "instance", 4, instance.name); !status) return status;
+  if (auto status = start_row(cells, "instance", 5, instance.name); !status) return status;
   FieldReader data(cells);
   data.read(instance.disk_mib, "disk_usage");
   data.read(instance.memory_mib, "be/memory");
@@ -248,7 +248,7 @@ Status LuxiReader::read_instance(const LuxiRow& row) {
   if (!data) return fail(data.error());
   const auto spindles = to_optional_ints(listed);
   if (!spindles) return fail(cells.all().owned("disk.spindles", spindles.error()));
-  instance.disks = disks_of(sizes, *spindles);
+  instance.disks = disks_of(sizes, *spindles, cells.if_good("disk.roles"));
   data.read(instance.is_forthcoming, "forthcoming");
   if (!data) return fail(data.error());
   set_usual_takings(instance);

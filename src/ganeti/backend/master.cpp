@@ -295,8 +295,10 @@ Result<JobOutcome> LuxiMaster::run_query(std::string_view members,
   const auto id = job_id(*submitted);
   if (!id) return fail("the master returned no job ID for a query job");
   auto outcomes = wait({*id}, limit);
-  if (!outcomes) return fail(outcomes.error());
-  return std::move(outcomes->front());
+  if (outcomes) return std::move(outcomes->front());
+  // Nobody waits for the result any more, so the job should not stay in a stalled queue.
+  std::ignore = ask("CancelJob", fmt::format("{},false", *id));
+  return fail(outcomes.error());
 }
 
 namespace {

@@ -53,6 +53,8 @@ std::vector<Disk> read_sized_disks(FieldReader<>& data) {
     data.inside(objects[i]).read(disks[i].size_mib, "size");
   for (std::size_t i = 0; i < disks.size(); ++i)
     data.inside(objects[i]).read_optional(disks[i].spindles, "spindles");
+  for (std::size_t i = 0; i < disks.size(); ++i)
+    disks[i].is_firmware = is_firmware_role(objects[i].member("role"));
   return disks;
 }
 
@@ -268,12 +270,19 @@ Result<std::vector<std::optional<std::int64_t>>> to_optional_ints(Value value) {
   return result;
 }
 
+bool is_firmware_role(Value role) {
+  return !role.is_missing() && role.is(Kind::String) && role.text() == "firmware";
+}
+
 std::vector<Disk> disks_of(const std::vector<std::int64_t>& sizes_mib,
-                           const std::vector<std::optional<std::int64_t>>& spindles) {
+                           const std::vector<std::optional<std::int64_t>>& spindles, Value roles) {
+  const auto listed =
+      roles.is_missing() ? std::vector<Value>() : list_of(to_itself)(roles).value_or({});
   std::vector<Disk> disks(std::min(sizes_mib.size(), spindles.size()));
   for (std::size_t i = 0; i < disks.size(); ++i) {
     disks[i].size_mib = sizes_mib[i];
     disks[i].spindles = spindles[i];
+    disks[i].is_firmware = i < listed.size() && is_firmware_role(listed[i]);
   }
   return disks;
 }

@@ -84,9 +84,13 @@ Result<std::vector<std::int64_t>> to_ints(json::Value value);
 /// A list whose elements may be null.
 Result<std::vector<std::optional<std::int64_t>>> to_optional_ints(json::Value value);
 
-/// Pairs up as many as the shorter list has.
+/// Ganeti has disk roles since 4.0. Without one, a disk holds data.
+bool is_firmware_role(json::Value role);
+
+/// Pairs up as many sizes and spindles as the shorter list has. `roles` is the field disk.roles.
 std::vector<Disk> disks_of(const std::vector<std::int64_t>& sizes_mib,
-                           const std::vector<std::optional<std::int64_t>>& spindles);
+                           const std::vector<std::optional<std::int64_t>>& spindles,
+                           json::Value roles);
 
 // The parts of a request document: groups, nodes, instances. Each reads its keys in the reference's
 // order, because the first error wins.

@@ -263,7 +263,7 @@ Status RapiReader::read_instance(Value object) {
   if (!data) return fail(data.error());
   const auto spindles = to_optional_ints(listed);  // htools names no key in these errors.
   if (!spindles) return fail(data.source().worded(spindles.error()));
-  instance.disks = disks_of(sizes, *spindles);
+  instance.disks = disks_of(sizes, *spindles, object.member("disk.roles"));
   auto backend = data.inside(data.get<Value>("beparams", json::to_object));
   read_memory(instance, data, backend.source());
   backend.read(instance.vcpus, "vcpus");

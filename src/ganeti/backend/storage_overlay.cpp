@@ -101,6 +101,7 @@ bool put_disks(Instance& instance, Cluster& cluster, const DiskPlaces& places) {
                     ? StorageKeyId()
                     : intern_storage_key(cluster, type, metadata));
   }
+  mark_firmware(instance, places);
   instance.disks_told = true;
   return true;
 }
@@ -117,8 +118,9 @@ DiskPlaces saved_places(const Cluster& saved, const Instance& before, const Inst
   if (before.is_unit_unknown || !is_same_storage) return {};
   DiskPlaces places;
   for (const Disk& disk : before.disks) {
-    places.push_back(
-        {saved[disk.unit].key, disk.meta_unit.is_none() ? "" : saved[disk.meta_unit].key});
+    places.push_back({saved[disk.unit].key,
+                      disk.meta_unit.is_none() ? "" : saved[disk.meta_unit].key,
+                      disk.is_firmware && before.disk_mib == now.disk_mib});
   }
   if (places.size() == 1 && before.disk_mib == now.disk_mib)
     places = DiskPlaces(now.disks.size(), places.front());
@@ -146,7 +148,6 @@ class Overlayer {
         cluster_(current.cluster),
         saved_(overlay.saved),
         saved_nodes_(ids_by_name<NodeId>(saved_.cluster.nodes)),
-        for_new_instances_(overlay.for_new_instances),
         unlocated_(cluster_.nodes.size()) {
     if (overlay.configuration && describes(*overlay.configuration, cluster_))
       configuration_ = &*overlay.configuration;
@@ -244,11 +245,7 @@ class Overlayer {
 
   void add_unlimited_units() {
     for (const DiskTemplate each : kUnreportedTemplates) {
-      const auto is_allowed = [&](const Group& group) {
-        return for_new_instances_ && contains(group.policy.disk_templates, each);
-      };
-      if (std::ranges::any_of(cluster_.groups, is_allowed) ||
-          contains(cluster_.instances, each, &Instance::disk_template))
+      if (contains(cluster_.instances, each, &Instance::disk_template))
         add_unlimited_unit(cluster_, each);
     }
   }
@@ -416,7 +413,6 @@ class Overlayer {
   Cluster& cluster_;
   const Snapshot& saved_;
   std::map<std::string_view, NodeId> saved_nodes_;
-  bool for_new_instances_;
   const MasterConfiguration* configuration_ = nullptr;
   std::string default_group_;  ///< empty if the current values describe no volume group
   SpaceLedger ledger_;

@@ -40,7 +40,6 @@ struct StorageOverlay {
   Snapshot saved;  ///< from `hscan --storage`, after run_pipeline
   /// Used only if it lists the same nodes as the current cluster.
   std::optional<MasterConfiguration> configuration;
-  bool for_new_instances = false;  ///< prepare for every disk template that a policy allows
 };
 
 /// Gives nodes and disks of `current` their units, matched by name. Call it before run_pipeline.

@@ -10,6 +10,7 @@
 #include <set>
 #include <string>
 #include <thread>
+#include <tuple>
 
 #include "core/collect.hpp"
 #include "core/contains.hpp"
@@ -78,6 +79,7 @@ std::optional<DiskPlace> disk_place(Value disk) {
   const Value type = disk.member("dev_type");
   const Value id = disk.member("logical_id");
   if (type.is_missing()) return std::nullopt;
+  const bool is_firmware = is_firmware_role(disk.member("role"));
   if (type.raw() == "drbd") {
     const Value children = json::optional(disk, "children");
     if (children.is_missing() || !children.is(Kind::Array) || children.size() != 2)
@@ -88,11 +90,17 @@ std::optional<DiskPlace> disk_place(Value disk) {
     const auto key = text_at(data.member("logical_id"), 0);
     const auto metadata_key = text_at(metadata.member("logical_id"), 0);
     if (!key || !metadata_key) return std::nullopt;
-    return DiskPlace{*key, *metadata_key};
+    return DiskPlace{*key, *metadata_key, is_firmware};
   }
   const bool is_first = type.raw() == "plain" || type.raw() == "ext";
   const auto key = text_at(id, is_first ? 0 : 1);
-  return key ? std::optional(DiskPlace{*key, {}}) : std::nullopt;
+  return key ? std::optional(DiskPlace{*key, {}, is_firmware}) : std::nullopt;
+}
+
+void mark_firmware(Instance& instance, const std::vector<DiskPlace>& places) {
+  if (places.size() != instance.disks.size()) return;
+  for (std::size_t i = 0; i < places.size(); ++i)
+    instance.disks[i].is_firmware |= places[i].is_firmware;
 }
 
 std::vector<std::string> queried_types(const StorageFacts& facts) {
@@ -299,6 +307,7 @@ std::vector<std::string> apply_storage(Snapshot& snapshot, const StorageFacts& f
   for (Instance& instance : cluster.instances) {
     const auto places = facts.disks.find(instance.name);
     if (instance.disk_template == DiskTemplate::Diskless) continue;
+    if (places != facts.disks.end()) mark_firmware(instance, places->second);
     const bool is_set = places != facts.disks.end() && set_disks(instance, cluster, places->second);
     if (!is_set && !contains(kUnreportedTemplates, instance.disk_template))
       unknown.push_back(instance.name);
@@ -407,7 +416,9 @@ Status run_luxi_job(LuxiClient& client, std::string_view members, std::chrono::s
     return fail("the master returned no job ID for a query job: " +
                 json::pretty(submitted->result));
   const std::string job = std::to_string(*id);
-  return wait_for_job(job, timeout, [&]() -> Result<bool> {
+  bool is_pending = false;
+  Status ended = wait_for_job(job, timeout, [&]() -> Result<bool> {
+    is_pending = false;
     const auto reply =
         call_luxi(client, "QueryJobs", fmt::format(R"([{}],["status","opresult"])", *id));
     if (!reply) return fail(reply.error());
@@ -418,10 +429,16 @@ Status run_luxi_job(LuxiClient& client, std::string_view members, std::chrono::s
     const Value status = rows.first().first();
     const auto result = job_result(status, status.after(), job);
     if (!result) return fail(result.error());
-    if (!*result) return false;
+    is_pending = !*result;
+    if (is_pending) return false;
     if (auto done = read(**result); !done) return fail(std::move(done.error()));
     return true;
   });
+
+  // Each run from cron would otherwise leave another job in a stalled queue. Ganeti does not cancel
+  // a running job, which ends by itself.
+  if (is_pending) std::ignore = call_luxi(client, "CancelJob", job + ",false");
+  return ended;
 }
 
 std::string node_query(const std::vector<std::string>& nodes, const std::string& type) {
@@ -448,10 +465,16 @@ Status query_metadata_groups(LuxiClient& client, MetadataGroups& names) {
 
 }  // namespace
 
-Result<StorageFacts> query_storage(LuxiClient& client, const Cluster& cluster,
-                                   std::chrono::seconds timeout, std::string_view annotations) {
-  const auto run = [&](std::string_view members, auto read) {
-    return run_luxi_job(client, fmt::format("{},{}", members, annotations), timeout, read);
+Result<StorageFacts> query_storage(LuxiClient& client, const Cluster& cluster, JobTimeouts timeouts,
+                                   std::string_view annotations) {
+  const auto deadline = std::chrono::steady_clock::now() + timeouts.total;
+  const auto run = [&](std::string_view members, auto read) -> Status {
+    const auto left =
+        std::chrono::ceil<std::chrono::seconds>(deadline - std::chrono::steady_clock::now());
+    if (left.count() <= 0)
+      return fail(fmt::format("the query jobs did not finish within {} s", timeouts.total.count()));
+    return run_luxi_job(client, fmt::format("{},{}", members, annotations),
+                        std::min(timeouts.each, left), read);
   };
   StorageFacts facts;
   const auto info = call_luxi(client, "QueryClusterInfo", "");

@@ -30,6 +30,7 @@ struct StoragePlace {
 struct DiskPlace {
   std::string key;
   std::string metadata_key;  ///< DRBD's second volume group; empty: none
+  bool is_firmware = false;
 };
 
 /// The disk parameter drbd:metavg, which names the volume group for the metadata of new disks.
@@ -47,10 +48,14 @@ struct StorageFacts {
   std::string default_volume_group{};  ///< empty if it is unknown
 };
 
+struct JobTimeouts {
+  std::chrono::seconds each;
+  std::chrono::seconds total = std::chrono::days(1);
+};
+
 /// Submits query jobs to the master and waits for them: one per storage type for all online nodes,
-/// one for all instances. Each must end within `timeout`.
-Result<StorageFacts> query_storage(LuxiClient& client, const Cluster& cluster,
-                                   std::chrono::seconds timeout,
+/// one for all instances. A job that does not end in time is cancelled if it has not started.
+Result<StorageFacts> query_storage(LuxiClient& client, const Cluster& cluster, JobTimeouts timeouts,
                                    std::string_view annotations = kNoAnnotations);
 /// The same by the remote API at `url`, one job per node and type, one per instance; needs a user
 /// that may write.
@@ -73,6 +78,9 @@ std::vector<std::string> queried_types(const StorageFacts& facts);
 
 /// The place of a disk object with "dev_type" and "logical_id"; none if it has another shape.
 std::optional<DiskPlace> disk_place(json::Value disk);
+
+/// Marks the firmware disk, for a source that has no roles itself, such as the remote API.
+void mark_firmware(Instance& instance, const std::vector<DiskPlace>& places);
 
 /// The value of drbd:metavg in the "diskparams" of a cluster or a node group; empty if it has none.
 std::string metavg_in(json::Value diskparams);

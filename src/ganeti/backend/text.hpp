@@ -129,6 +129,8 @@ std::string ignored_parameter(const Fields& fields, ParameterLine line);
 
 // Each column starts with its bar. Unknown values have none.
 std::string instance_parameters(const Instance& instance);
+/// For a row that does not list the disks.
+std::string firmware_parameter(const Instance& instance);
 std::string policy_parameters(const Cluster& cluster, const Group* group);
 
 /// Whether any parameter is known.

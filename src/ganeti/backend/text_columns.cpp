@@ -4,10 +4,12 @@
 
 #include <algorithm>
 #include <array>
+#include <cassert>
 #include <charconv>
 #include <utility>
 
 #include "core/contains.hpp"
+#include "core/find.hpp"
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
 #include "ganeti/backend/text.hpp"
@@ -21,7 +23,8 @@ namespace {
 constexpr std::string_view kMigrationKey = "migration";
 constexpr std::string_view kMinmemKey = "minmem";
 constexpr std::string_view kAdminStateKey = "admin_state";
-constexpr std::array kInstanceKeys{kMigrationKey, kMinmemKey, kAdminStateKey};
+constexpr std::string_view kFirmwareKey = "firmware_size";
+constexpr std::array kInstanceKeys{kMigrationKey, kMinmemKey, kAdminStateKey, kFirmwareKey};
 constexpr std::string_view kResyncKey = "resync-rate";
 constexpr std::string_view kBandwidthKey = "migration_bandwidth";
 constexpr std::string_view kVersionKey = "software_version";
@@ -57,6 +60,25 @@ std::string parameter_column(std::string_view name, const std::optional<T>& valu
   return value ? fmt::format("|{}={}", name, *value) : "";
 }
 
+/// Splits the firmware disk off the one disk that stands for all disks of the instance.
+Status read_firmware(const Fields& fields, const Place& place, Instance& instance) {
+  assert(instance.disks.size() == 1);
+  const auto text = find_parameter(fields, kFirmwareKey);
+  if (!text) return {};
+  const std::int64_t mib = parse_count<std::int64_t>(*text).value_or(0);
+  if (mib < 1 || mib > instance.disk_mib)
+    return bad_parameter(fields, place, kFirmwareKey, *text,
+                         "a part of the total disk size in MiB");
+  Disk& data = instance.disks.front();
+  data.size_mib = data.taken_mib = instance.disk_mib - mib;
+  Disk firmware;
+  firmware.size_mib = firmware.taken_mib = mib;
+  if (data.spindles) firmware.spindles = 0;
+  firmware.is_firmware = true;
+  instance.disks.push_back(std::move(firmware));
+  return {};
+}
+
 }  // namespace
 
 Status read_instance_parameters(Fields& fields, const Place& place, Instance& instance) {
@@ -72,6 +94,7 @@ Status read_instance_parameters(Fields& fields, const Place& place, Instance& in
     if (instance.is_node_reported_down() && status != InstanceStatus::Running)
       instance.hidden_status = status;
   }
+  if (Status read = read_firmware(fields, place, instance); !read) return read;
   // An instance whose disks are unknown has no column for them.
   const std::size_t equals = fields.rest.find('=');
   fields.has_rest =
@@ -87,7 +110,7 @@ Status read_policy_parameters(const Fields& fields, const Place& place, Cluster&
 }
 
 std::string ignored_parameter(const Fields& fields, ParameterLine line) {
-  constexpr std::array kAll{kMigrationKey, kMinmemKey,    kAdminStateKey,
+  constexpr std::array kAll{kMigrationKey, kMinmemKey,    kAdminStateKey, kFirmwareKey,
                             kResyncKey,    kBandwidthKey, kVersionKey};
   std::vector<std::string_view> expected;
   if (line == ParameterLine::Instance) expected.assign(kInstanceKeys.begin(), kInstanceKeys.end());
@@ -124,6 +147,17 @@ std::string instance_parameters(const Instance& instance) {
   return parameter_column(kMigrationKey, migration) +
          parameter_column(kMinmemKey, instance.min_memory_mib) +
          parameter_column(kAdminStateKey, admin_state);
+}
+
+std::string firmware_parameter(const Instance& instance) {
+  const Disk* disk = find_by(instance.disks, true, &Disk::is_firmware);
+  if (disk == nullptr) return "";
+  // Without storage units, the disks of an allocator request have only their size.
+  const std::int64_t metadata = has_secondary(instance.disk_template) ? kDrbdMetadataMib : 0;
+  const std::int64_t mib =
+      disk->taken_mib > 0 ? disk->taken_mib + disk->meta_mib : disk->size_mib + metadata;
+  return parameter_column(kFirmwareKey,
+                          mib > 0 && mib <= instance.disk_mib ? std::optional(mib) : std::nullopt);
 }
 
 std::string policy_parameters(const Cluster& cluster, const Group* group) {
@@ -265,6 +299,8 @@ namespace {
 
 /// The parameter of a disk entry that is the DRBD metadata of the entry before it.
 constexpr std::string_view kMetadataMark = "metadata";
+/// The parameter of the entry of a firmware disk.
+constexpr std::string_view kFirmwareMark = "firmware";
 /// The start of the parameter of a drbd8 unit that names the volume group for new metadata.
 constexpr std::string_view kMetavgPrefix = "metavg=";
 
@@ -467,6 +503,7 @@ Result<std::vector<Disk>> read_disks_column(std::string_view column, const Place
     disk.taken_mib = disk.size_mib;
     disk.unit = intern_storage_key(cluster, entry.fields[1].text, entry.fields[2].text);
     disk.parameters = parameters_from(entry, 3);
+    disk.is_firmware = std::erase(disk.parameters, kFirmwareMark) > 0;
     if (!contains(disk.parameters, kMetadataMark)) {
       disks.push_back(std::move(disk));
     } else if (!disks.empty() && can_belong_to(cluster, disk, disks.back())) {
@@ -519,6 +556,7 @@ std::string disks_column(const Cluster& cluster, const Instance& instance) {
     text += std::to_string(adds_metadata(disk) && !is_marked ? disk.taken_mib + disk.meta_mib
                                                              : disk.size_mib);
     append_key(text, cluster[disk.unit], disk.parameters);
+    if (disk.is_firmware) append_escaped(text += ',', kFirmwareMark);
     if (!is_marked) continue;
     text += ';' + std::to_string(kDrbdMetadataMib);
     append_key(text, cluster[disk.meta_unit.is_none() ? disk.unit : disk.meta_unit],

@@ -53,7 +53,8 @@ class TextWriter {
                    cluster_[placement.primary].name, secondary, text_of(instance.disk_template),
                    join(instance.tags, ","), instance.spindle_use,
                    spindles ? std::to_string(*spindles) : "-", flag(instance.is_forthcoming));
-    if (needs_disks(instance, placement)) text_ += '|' + disks_column(cluster_, instance);
+    text_ += needs_disks(instance, placement) ? '|' + disks_column(cluster_, instance)
+                                              : firmware_parameter(instance);
     if (cluster_.is_saved_in_full) text_ += instance_parameters(instance);
     text_ += '\n';
   }

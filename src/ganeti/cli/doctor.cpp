@@ -13,6 +13,7 @@
 #include "core/contains.hpp"
 #include "core/strings.hpp"
 #include "ganeti/backend/master.hpp"
+#include "ganeti/driver/sources.hpp"
 #include "ganeti/model/lookup.hpp"
 #include "report/document.hpp"
 #include "report/text/text.hpp"
@@ -143,7 +144,7 @@ void add_mirror_findings(const Cluster& cluster, const SourceSettings& source,
   const std::chrono::seconds timeout(source.timeout_seconds);
   const LuxiMaster master(*source.luxi_socket, timeout,
                           static_cast<std::size_t>(source.most_answer_bytes));
-  const auto faults = find_mirror_faults(master, names, timeout);
+  const auto faults = find_mirror_faults(master, names, std::min(timeout, kCheckJobsTimeout));
   if (!faults) {
     findings.push_back(unread_mirrors_finding(names, faults.error().message));
     return;

@@ -136,8 +136,7 @@ OrExit<Exit> write_answer_plan(const PlanWish& wish, const HailSettings& setting
 
 namespace {
 
-/// `dies`: there is no such text.
-std::string state_after(const Snapshot& snapshot, const AllocatorAnswer& answer, bool& dies) {
+std::string state_after(const Snapshot& snapshot, const AllocatorAnswer& answer) {
   // A request may list an instance twice, and its memory has then moved twice in answer.state.
   State state = answer.state;
   for (NodeState& node : state.nodes) node.inst_mem = 0;
@@ -148,32 +147,18 @@ std::string state_after(const Snapshot& snapshot, const AllocatorAnswer& answer,
   Cluster cluster = with_free_memory_of(snapshot.cluster, state);
   cluster.instances.clear();
   state.placements.clear();
-  Part part;
-  part.nodes = answer.nodes;
   for (const InstanceAfter& one : answer.instances) {
-    part.instances.emplace_back(cluster.instances.size());
     cluster.instances.push_back(one.instance);
     state.placements.push_back(one.placement);
   }
-  if (answer.nodes.size() == cluster.nodes.size()) return write_text(cluster, state);
-  part.group = answer.nodes.empty() ? GroupId() : cluster[answer.nodes.front()].group;
-  dies = std::any_of(state.placements.begin(), state.placements.end(),
-                     [&](const Placement& at) { return cluster[at.primary].group != part.group; });
-  auto text = write_text(cluster, state, part);
-  dies = dies || !text;
-  return text.value_or(std::string());
+  return write_text(cluster, state);
 }
 
 }  // namespace
 
 OrExit<void> save_answer(const Snapshot& snapshot, const AllocatorAnswer& answer,
                          const std::string& path, Output& output) {
-  bool dies = false;
-  const std::string text = state_after(snapshot, answer, dies);
-  if (!dies) return save_text(text, path, "after iallocator run", output);
-  return std::unexpected(output.fail(
-      fmt::format("{}: an instance of another group cannot be saved with this group's nodes\n",
-                  output.program())));
+  return save_text(state_after(snapshot, answer), path, "after iallocator run", output);
 }
 
 namespace {

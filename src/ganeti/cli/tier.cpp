@@ -68,8 +68,16 @@ std::string rejection_of(const Cluster& cluster, const Instance& instance, const
   constexpr std::size_t kMostDisks = 16;
   if (instance.status == InstanceStatus::AdminOffline)
     return "it is marked offline; run gnt-instance modify --online first";
-  if (!route.copied_disks.empty() && data_disks(instance).size() >= kMostDisks)
+  const std::vector<Disk> disks = data_disks(instance);
+  if (!route.copied_disks.empty() && disks.size() >= kMostDisks)
     return fmt::format("the copy needs one more disk, and Ganeti allows only {}", kMostDisks);
+  for (const std::size_t disk : route.copied_disks) {
+    if (disks[disk].is_firmware)
+      return fmt::format(
+          "disk {} holds its firmware, which Ganeti cannot replace with a copy; select the other "
+          "disks",
+          disk);
+  }
   const Group& group = cluster[cluster[after.primary].group];
   for (const auto& [is_used, disk_template] :
        {std::pair{route.converts_to_plain, DiskTemplate::Plain},

@@ -66,15 +66,19 @@ Result<std::string> grow_disk(const Cluster& cluster, Instance& instance,
   if (instance.is_unit_unknown || !(uses_local_disk(kind) || (is_file && cluster.has_storage)))
     return fail(fmt::format("the free space for its {} disks is not known", text_of(kind)));
   // Such a snapshot shows the total of all disks as one.
-  const bool is_total = disks.size() == 1 && !instance.disks_told;
+  const auto data_disks = std::ranges::count(disks, false, &Disk::is_firmware);
+  const bool is_total = data_disks == 1 && !instance.disks_told;
   if (is_total && !amount.is_added)
     return fail(
         "the snapshot does not list its disks; give the increase after a +, or use hscan "
         "--storage");
-  if (!is_total && (number ? *number >= disks.size() : disks.size() != 1))
+  if (!is_total && (number ? *number >= disks.size() : data_disks != 1))
     return fail(fmt::format("it has {}; select one as diskN, counted from 0",
                             counted(disks.size(), "disk")));
-  Disk& disk = *disks[is_total ? 0 : number.value_or(0)];
+  const auto first =
+      static_cast<std::size_t>(std::ranges::find(disks, false, &Disk::is_firmware) - disks.begin());
+  Disk& disk = *disks[is_total ? first : number.value_or(first)];
+  if (disk.is_firmware) return fail("Ganeti cannot grow a firmware disk");
   const auto more = increase_of("MiB on that disk", data_mib(instance, disk), amount);
   if (!more) return fail(more.error());
   // LVM rounds each extension up to whole extents. A text snapshot does not have their size.
@@ -85,7 +89,7 @@ Result<std::string> grow_disk(const Cluster& cluster, Instance& instance,
   disk.taken_mib += taken;
   instance.disk_mib += taken;
   return fmt::format("gnt-instance grow-disk {}{} {} {}m", amount.is_added ? "" : "--absolute ",
-                     shell_operand(instance.name), number.value_or(0), amount.value);
+                     shell_operand(instance.name), number.value_or(first), amount.value);
 }
 
 /// Makes the instance larger, and returns the commands that do the same.

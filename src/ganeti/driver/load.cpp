@@ -18,6 +18,7 @@
 #include "ganeti/backend/text.hpp"
 #include "ganeti/driver/sources.hpp"
 #include "ganeti/loading/pipeline.hpp"
+#include "ganeti/loading/unlimited_units.hpp"
 #include "ganeti/model/lookup.hpp"
 #include "ganeti/model/placement_rules.hpp"
 
@@ -230,6 +231,7 @@ OrExit<Snapshot> load_snapshot(const Settings& settings, Output& output, Newcome
   output.set_cluster(name_of_master(snapshot->cluster));
   if (const auto stored = apply_storage_file(*snapshot, settings, false, output); !stored)
     return std::unexpected(output.fail_at(stored.error()));
+  for (const Instance* one : newcomers) add_unlimited_unit(snapshot->cluster, one->disk_template);
   detach_request_instances(*snapshot, settings.source);
   for (const std::string& path : empty_files)
     warn_of_empty_file(*snapshot, "-U", path, "loads", output);

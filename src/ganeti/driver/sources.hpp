@@ -67,6 +67,10 @@ std::string answer_line(const Cluster& cluster, const AllocatorAnswer& answer);
 /// The same form for a request that could not be read: success false, nothing found.
 std::string refusal_line(const std::string& reason);
 
+/// How long hcheck waits for query jobs. gnt-cluster verify gives it 30 s, and then skips the N+1
+/// check without a word.
+inline constexpr std::chrono::seconds kCheckJobsTimeout{10};
+
 // Storage units for a source that has none.
 
 /// Gives storage units to a snapshot whose pipeline has not run yet. They come from --storage-from,

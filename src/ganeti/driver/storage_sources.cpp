@@ -24,6 +24,9 @@ constexpr std::string_view kDefaultStorageFile = "/var/lib/ballast/LOCAL.data";
 constexpr std::string_view kFileAdvice =
     "Run `hscan -L --storage -d /var/lib/ballast` on the master.";
 
+/// Up to three responses are still due when kCheckJobsTimeout is over.
+constexpr std::chrono::seconds kCheckResponseTimeout{5};
+
 Result<Snapshot> read_saved_units(const std::string& path, const LoadSettings& load) {
   const auto text = read_input(path);
   if (!text) return fail(text.error());
@@ -93,8 +96,9 @@ class StorageSources {
     if (settings_.source.luxi_socket && shows_several_volume_groups(saved)) {
       const Status asked = ask_master();
       if (asked) return;
-      output_.note(
-          fmt::format("Warning: cannot query the volume groups: {}\n", asked.error().message));
+      output_.note(fmt::format("Warning: cannot query the volume groups: {}{}\n",
+                               asked.error().message,
+                               saved ? ". Using " + path + " instead." : ""));
     }
     if (!has_file) return;
 
@@ -165,9 +169,14 @@ class StorageSources {
 
   Status ask_master() {
     Cluster& cluster = snapshot_.cluster;
-    const auto facts = connect_luxi(settings_.source).and_then([&](LuxiClient client) {
-      return query_storage(client, cluster, std::chrono::seconds(settings_.source.timeout_seconds),
-                           job_annotations(settings_, output_.role()));
+    SourceSettings source = settings_.source;
+    JobTimeouts timeouts{std::chrono::seconds(source.timeout_seconds)};
+    if (output_.role() == "hcheck") {
+      timeouts.total = kCheckJobsTimeout;
+      source.timeout_seconds = std::min(source.timeout_seconds, kCheckResponseTimeout.count());
+    }
+    const auto facts = connect_luxi(source).and_then([&](LuxiClient client) {
+      return query_storage(client, cluster, timeouts, job_annotations(settings_, output_.role()));
     });
     if (!facts) return fail(facts.error());
     unchecked_ = {};
@@ -181,7 +190,7 @@ class StorageSources {
 
   Status overlay(const std::string& path, Snapshot saved) {
     const auto reasons =
-        overlay_storage(snapshot_, {std::move(saved), configuration_, for_new_instances_});
+        overlay_storage(snapshot_, {std::move(saved), configuration_});
     if (!reasons) return fail(reasons.error());
     snapshot_.cluster.storage_file = path;
     if (reasons->empty()) return {};
@@ -234,7 +243,7 @@ Result<std::string> apply_storage_file(Snapshot& snapshot, const Settings& setti
     if (!has_units()) sources.keep_unchecked_disks();
     warning = sources.warning();
   }
-  if (settings.load.new_disk_template && has_units())
+  if (settings.load.new_disk_template)
     add_unlimited_unit(snapshot.cluster, *settings.load.new_disk_template);
   return warning;
 }

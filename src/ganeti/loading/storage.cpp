@@ -130,7 +130,7 @@ void plan_shared_storage(Snapshot& snapshot) {
     const bool is_shared = mirroring_of(instance.disk_template) == Mirroring::External;
     if (instance.is_forthcoming && is_shared) {
       const InstanceRef ref{id, &instance, snapshot.state[id], true};
-      take_shared_storage(cluster, snapshot.state, ref, NodeId(), kShadowFigure);
+      take_shared_storage(cluster, snapshot.state, ref, NodeId());
     }
   }
 }

@@ -11,7 +11,9 @@ namespace ballast::ganeti {
 
 void add_unlimited_unit(Cluster& cluster, DiskTemplate disk_template) {
   constexpr std::int64_t kUnlimitedMib = std::int64_t{1} << 30U;
-  if (!contains(kUnreportedTemplates, disk_template)) return;
+  if (!contains(kUnreportedTemplates, disk_template) ||
+      std::ranges::none_of(cluster.nodes, &Node::storage_told))
+    return;
   const std::string_view type = *storage_type_of(disk_template);
   const auto has_real_unit = [&](const Node& node) {
     return std::ranges::any_of(node.units, [&](const StorageUnit& unit) {

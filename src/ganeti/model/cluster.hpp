@@ -3,6 +3,7 @@
 // steps change).
 #pragma once
 
+#include <cassert>
 #include <optional>
 #include <string>
 #include <vector>
@@ -15,6 +16,14 @@
 #include "ganeti/model/storage.hpp"
 
 namespace ballast::ganeti {
+
+/// The searches are built without the checks of the standard library, so a wrong id would read or
+/// write other memory.
+template <class List, class Tag>
+[[gnu::always_inline]] inline auto& element_of(List& list, Id<Tag> id) {
+  assert(id.index() < list.size());
+  return list[id.index()];
+}
 
 struct Group {
   std::string name;
@@ -62,11 +71,13 @@ struct Cluster {
   /// A recovery is planned. A forced move may then take the last MiB of a node's memory.
   bool is_recovering = false;
 
-  [[nodiscard]] const Group& operator[](GroupId id) const { return groups[id.index()]; }
-  [[nodiscard]] const Node& operator[](NodeId id) const { return nodes[id.index()]; }
-  [[nodiscard]] const Instance& operator[](InstanceId id) const { return instances[id.index()]; }
+  [[nodiscard]] const Group& operator[](GroupId id) const { return element_of(groups, id); }
+  [[nodiscard]] const Node& operator[](NodeId id) const { return element_of(nodes, id); }
+  [[nodiscard]] const Instance& operator[](InstanceId id) const {
+    return element_of(instances, id);
+  }
   [[nodiscard]] const StorageKey& operator[](StorageKeyId id) const {
-    return storage_keys[id.index()];
+    return element_of(storage_keys, id);
   }
 };
 
@@ -74,10 +85,12 @@ struct State {
   std::vector<NodeState> nodes;       ///< by NodeId
   std::vector<Placement> placements;  ///< by InstanceId
 
-  [[nodiscard]] const NodeState& operator[](NodeId id) const { return nodes[id.index()]; }
-  [[nodiscard]] NodeState& operator[](NodeId id) { return nodes[id.index()]; }
-  [[nodiscard]] const Placement& operator[](InstanceId id) const { return placements[id.index()]; }
-  [[nodiscard]] Placement& operator[](InstanceId id) { return placements[id.index()]; }
+  [[nodiscard]] const NodeState& operator[](NodeId id) const { return element_of(nodes, id); }
+  [[nodiscard]] NodeState& operator[](NodeId id) { return element_of(nodes, id); }
+  [[nodiscard]] const Placement& operator[](InstanceId id) const {
+    return element_of(placements, id);
+  }
+  [[nodiscard]] Placement& operator[](InstanceId id) { return element_of(placements, id); }
 };
 
 /// One group's share, in index order: its nodes, and the instances whose primary is one of them.

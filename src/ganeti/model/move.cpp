@@ -394,7 +394,7 @@ class SpecCheck {
     }
     for (std::size_t i = 0; i < instance_.disks.size(); ++i) {
       const std::int64_t size = instance_.disks[i].size_mib;
-      if (!is_beyond(size, limit.disk_mib, sign)) continue;
+      if (instance_.disks[i].is_firmware || !is_beyond(size, limit.disk_mib, sign)) continue;
       Refusal why = no(FailReason::Disk, Rule::PolicyDiskSize, size, limit.disk_mib);
       why.disk = static_cast<std::int32_t>(i);
       return why;
@@ -403,7 +403,7 @@ class SpecCheck {
       return no(FailReason::Cpu, Rule::PolicyCpu, instance_.vcpus, limit.cpu_count);
     }
     if (auto refused = compare_spindles(limit, sign)) return refused;
-    const auto disks = static_cast<std::int64_t>(instance_.disks.size());
+    const std::int64_t disks = std::ranges::count(instance_.disks, false, &Disk::is_firmware);
     if (instance_.disk_template != DiskTemplate::Diskless &&
         is_beyond(disks, limit.disk_count, sign)) {
       return no(FailReason::DiskCount, Rule::PolicyDiskCount, disks, limit.disk_count);
@@ -421,9 +421,19 @@ class SpecCheck {
     return refusal(reason, rule, node_, value, limit);
   }
 
+  [[nodiscard]] std::optional<std::int64_t> data_spindles() const {
+    std::int64_t sum = 0;
+    for (const Disk& disk : instance_.disks) {
+      if (disk.is_firmware) continue;
+      if (!disk.spindles) return std::nullopt;
+      sum += *disk.spindles;
+    }
+    return sum;
+  }
+
   [[nodiscard]] MaybeRefusal compare_spindles(const InstanceSpec& limit, int sign) const {
     const std::optional<std::int64_t> used =
-        exclusive_storage_ ? instance_.disk_spindles() : std::optional(instance_.spindle_use);
+        exclusive_storage_ ? data_spindles() : std::optional(instance_.spindle_use);
     if (used && !is_beyond(*used, limit.spindle_use, sign)) return std::nullopt;
     return no(FailReason::Spindles, Rule::PolicySpindleUse, used.value_or(-1), limit.spindle_use);
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
+#include <cassert>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -104,6 +105,12 @@ struct NodeState {
   /// (RuleId, primaries under that rule), sorted; forthcoming ones included.
   std::vector<std::pair<std::int32_t, std::int64_t>> rule_members;
   std::vector<Capacity> capacities;  ///< empty where storage does not count
+
+  /// `index` is the StorageUnit::capacity of a unit of this node.
+  [[nodiscard]] auto& capacity(this auto& state, std::int32_t index) {
+    assert(index >= 0 && index < std::ssize(state.capacities));
+    return state.capacities[static_cast<std::size_t>(index)];
+  }
 };
 
 /// Toward zero; the smallest int for what has no int (as the reference's machine conversion does).

@@ -67,7 +67,8 @@ void take_shared_storage(const Cluster& cluster, State& state, const InstanceRef
                          NodeId except);
 
 /// Whether the policy of `node` lets the instance in: some (min, max) pair holds it, and its
-/// template is allowed. The failure is that of the first pair. NIC counts are not compared.
+/// template is allowed. The failure is that of the first pair. NIC counts and firmware disks are
+/// not compared.
 MaybeRefusal check_policy(const Cluster& cluster, NodeId node, const Instance& instance);
 
 /// --reserve: a step may neither bring free disk below the reserve nor lower what is below already.

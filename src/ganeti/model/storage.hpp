@@ -76,6 +76,9 @@ struct Disk {
   std::int64_t meta_mib = 0;  ///< what meta_unit loses
   std::vector<std::string> parameters;  ///< carried and written back
   bool names_meta_unit = false;         ///< a new disk with "metavg", which overrides its group's
+  /// Ganeti manages this disk of a UEFI instance. It takes space, but the instance policy ignores
+  /// it, and nobody can resize or replace it.
+  bool is_firmware = false;
 };
 
 /// A disk of an instance that does not exist yet, as a command line describes it.

@@ -139,10 +139,6 @@ void give(Capacity& capacity, std::int64_t size, const FreeFigure& figure) {
   capacity.*figure.excess += over;
 }
 
-Capacity& capacity_at(NodeState& state, std::int32_t index) {
-  return state.capacities[static_cast<std::size_t>(index)];
-}
-
 /// Before it creates an instance, Ganeti requires the size of each DRBD disk and of its metadata in
 /// the volume group of the data, wherever the metadata goes (ComputeDiskSizePerVG).
 MaybeRefusal check_admission(const Node& node, NodeId id, NodeState& state,
@@ -152,7 +148,7 @@ MaybeRefusal check_admission(const Node& node, NodeId id, NodeState& state,
     const std::int32_t index = disk.meta_unit.is_none() ? -1 : capacity_index(node, disk.unit);
     if (index < 0) continue;
     const std::int64_t required = admission_mib(instance, disk.unit);
-    const std::int64_t free = capacity_at(state, index).*figure.free;
+    const std::int64_t free = state.capacity(index).*figure.free;
     if (required <= free) continue;
     return Refusal{FailReason::Disk,
                    kUnitRules.front().*figure.rule,
@@ -188,8 +184,7 @@ void give_units(const Node& node, NodeState& state, const Instance& instance,
                 const FreeFigure& figure) {
   for_each_unit_take(instance, [&](std::int32_t, StorageKeyId unit, std::int64_t size) {
     const std::int32_t index = capacity_index(node, unit);
-    if (index >= 0 && !capacity_at(state, index).is_shared)
-      give(capacity_at(state, index), size, figure);
+    if (index >= 0 && !state.capacity(index).is_shared) give(state.capacity(index), size, figure);
     return true;
   });
 }
@@ -199,7 +194,7 @@ void take_units(const Node& node, NodeState& state, const InstanceRef& instance,
   for_each_unit_take(*instance.instance, [&](std::int32_t, StorageKeyId unit, std::int64_t size) {
     const std::int32_t index = capacity_index(node, unit);
     if (index < 0) return true;
-    Capacity& capacity = capacity_at(state, index);
+    Capacity& capacity = state.capacity(index);
     if (!capacity.is_shared || instance.is_new) take_space(capacity, size, figure);
     return true;
   });
@@ -221,7 +216,7 @@ MaybeRefusal fit_units(const Node& node, NodeId id, NodeState& state, const Inst
                      [&](std::int32_t disk, StorageKeyId unit, std::int64_t size) {
                        const std::int32_t index = capacity_index(node, unit);
                        if (index < 0) return refuse(Rule::UnitMissing, disk, unit, size, 0);
-                       Capacity& capacity = capacity_at(state, index);
+                       Capacity& capacity = state.capacity(index);
                        if (capacity.is_shared && !instance.is_new) return true;
                        for (const UnitRule& rule : kUnitRules) {
                          const std::int64_t left = capacity.*figure.free - kept_by(rule, capacity);
@@ -269,26 +264,22 @@ MaybeRefusal check_taken_units(const Node& node, NodeId id, const NodeState& sta
   return std::nullopt;
 }
 
-void take_shared_storage(const Cluster& cluster, State& state, const InstanceRef& instance,
-                         NodeId except, const FreeFigure& figure) {
-  for (const NodeId node : node_ids(cluster)) {
-    if (node == except) continue;
-    for_each_unit_take(*instance.instance, [&](std::int32_t, StorageKeyId unit, std::int64_t size) {
-      const std::int32_t index = capacity_index(cluster[node], unit);
-      if (index < 0) return true;
-      Capacity& capacity = capacity_at(state[node], index);
-      if (capacity.is_shared) take_space(capacity, size, figure);
-      return true;
-    });
-  }
+void take_shared_units(const Node& node, NodeState& state, const Instance& instance) {
+  for_each_unit_take(instance, [&](std::int32_t, StorageKeyId unit, std::int64_t size) {
+    const std::int32_t index = capacity_index(node, unit);
+    if (index < 0 || !state.capacity(index).is_shared) return true;
+    if (!instance.is_forthcoming) take_space(state.capacity(index), size, kRealFigure);
+    take_space(state.capacity(index), size, kShadowFigure);
+    return true;
+  });
 }
 
 void take_shared_storage(const Cluster& cluster, State& state, const InstanceRef& instance,
                          NodeId except) {
   if (!cluster.has_storage) return;
-  if (!instance.instance->is_forthcoming)
-    take_shared_storage(cluster, state, instance, except, kRealFigure);
-  take_shared_storage(cluster, state, instance, except, kShadowFigure);
+  for (const NodeId node : node_ids(cluster)) {
+    if (node != except) take_shared_units(cluster[node], state[node], *instance.instance);
+  }
 }
 
 }  // namespace ballast::ganeti

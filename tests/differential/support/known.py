@@ -7,7 +7,7 @@ import re
 import typing
 import unicodedata
 
-from support import greedy_faults, maintenance_faults, miscounts, runner, sources, syntax
+from support import allocation_faults, greedy_faults, maintenance_faults, miscounts, runner, sources, syntax
 
 
 @dataclasses.dataclass(frozen=True)
@@ -224,7 +224,7 @@ DIFFERENCES = [
                "nodes without LVM report null; the reference cannot read such documents, ours can (users' reports)",
                null_disk_is_zero),
     Difference("one line where the reference crashes",
-               "a missing node (secondary outside the group, drbd without secondary) ends the reference with an internal "
+               "a missing node (drbd without secondary) ends the reference with an internal "
                "message; ours says which instance and node in one line, and writes no incomplete file",
                lambda *both: crash_is_one_line(*both) or crash_is_one_line_in_between(*both)),
     Difference("hbal keeps a takeover", "a step of htools ends it", greedy_faults.plan_judge("ends a takeover", greedy_faults.LAST_RESORT)),
@@ -247,6 +247,16 @@ DIFFERENCES = [
     Difference("hail moves nothing to an offline or drained secondary", "Ganeti rejects that job", miscount(miscounts.failover_to_closed_node)),
     Difference("hail evacuates in place if new pairs of nodes do not fit",
                "htools fails although the node can be emptied", miscount(miscounts.evacuation_in_place)),
+    Difference("FailN1 names the instance without a place", "htools only counts the candidates", miscount(allocation_faults.named_obstacle)),
+    Difference("the failure simulation ignores the instance policy", "one old instance blocks all allocation in htools; Ganeti 4.0 fixed this too",
+               miscount(allocation_faults.outside_policy)),
+    Difference("hail keeps the other groups if a request names one",
+               "htools overwrites an instance with the new one in its N+1 check, and drops the other nodes from -S",
+               miscount(allocation_faults.other_groups)),
+    Difference("an instance that is split between groups can fail over", "htools crashes", miscount(allocation_faults.split_instances)),
+    Difference("a batch on dedicated nodes sees its earlier instances and all groups",
+               "htools books the same capacity again in a named group, and otherwise stays in the first group",
+               miscount(allocation_faults.dedicated_batch)),
 ]
 
 
