@@ -193,6 +193,7 @@ def main():
     faults, times, tried, answered = 0, [], collections.Counter(), collections.Counter()
     with tempfile.TemporaryDirectory() as name:
         folder = options.keep or pathlib.Path(name)
+        folder.mkdir(parents=True, exist_ok=True)
         for number in range(options.count):
             seed, place = options.seed + number // COMMANDS_PER_SITE, number % COMMANDS_PER_SITE
             if place == 0:

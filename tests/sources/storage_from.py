@@ -139,7 +139,8 @@ class Allocation(StorageTest):
         master = self.scan(FakeMaster(TWO_GROUPS))
         master.add("a", "plain", ["n1"], [(40960, "ssd")])
         (self.work / "request.json").write_text(json.dumps(master.request(allocation("plain", 20480, vg="ssd"))))
-        self.assertIn("to take over if a node failed", self.succeed("hail", "request.json", "--storage-from=LOCAL.data").stdout)
+        response = self.succeed("hail", "request.json", "--storage-from=LOCAL.data").stdout
+        self.assertIn("new (1024 MiB of memory, 20480 MiB of disk) could not be recreated", response)
 
     def test_new_node_offers_its_default_volume_group(self):
         master = self.scan(FakeMaster(TWO_GROUPS))

@@ -9,7 +9,8 @@ import re
 
 from support import miscounts, sources
 
-OBSTACLE = re.compile(rb"\. If (\S+) failed, (\S+) \(-?\d+ MiB of memory, -?\d+ MiB of disk\) could not (?:be recreated|start) on (?:another|its secondary) node")
+OBSTACLE = re.compile(rb"\. If (\S+) failed, (\S+) \(-?\d+ MiB of memory, -?\d+ MiB of disk\) "
+                      rb"could not (?:be recreated|start) on (?:another|its secondary) node")
 RECREATED = ("plain", "file", "blockdev")  # htools does not count blockdev as shared storage here.
 SPEC_KEYS = ("memory-size", "cpu-count", "disk-size", "disk-count", "nic-count", "spindle-use")
 
