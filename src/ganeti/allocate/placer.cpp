@@ -249,12 +249,24 @@ std::optional<Placement> Placer::best_pair(std::span<const NodeId> primaries,
     std::erase_if(unavoidable,
                   [&](TagId tag) { return !contains(cluster_[id].location_tags, tag); });
   RankedNodes seconds(secondaries, [&](NodeId id) { return resource_rank(id, 0); });
+  const auto least_shared = [&](NodeId id) {
+    return std::ranges::count_if(
+        unavoidable, [&](TagId tag) { return contains(cluster_[id].location_tags, tag); });
+  };
   RankedNodes firsts(primaries, [&](NodeId id) {
     PlacementRank bound = primary_rank(id);
-    for (const TagId tag : unavoidable)
-      bound.location_conflicts += contains(cluster_[id].location_tags, tag);
+    bound.location_conflicts += least_shared(id);
     return bound;
   });
+
+  std::vector<std::size_t> run_ends(secondaries.size());  // 0 until it is needed
+  const auto last_in_same_locations = [&](std::size_t j) {
+    const auto& tags = cluster_[seconds[j].node].location_tags;
+    std::size_t end = std::max(j, run_ends[j]);
+    while (end < secondaries.size() && cluster_[seconds[end].node].location_tags == tags) ++end;
+    run_ends[j] = end;
+    return end - 1;
+  };
 
   // A penalty can be negative, so it voids the bound.
   const bool is_bounded = instance_.rules.empty() || !cluster_.rules.has_prices();
@@ -268,6 +280,15 @@ std::optional<Placement> Placer::best_pair(std::span<const NodeId> primaries,
       const Placement at{firsts[i].node, seconds[j].node};
       if (at.primary == at.secondary || cluster_[at.primary].group != cluster_[at.secondary].group)
         continue;
+      // The next secondaries in the same locations rank no better, so they lose with this one.
+      PlacementRank bound = firsts[i].rank + seconds[j].rank;
+      bound.location_conflicts +=
+          common_location_tags(cluster_[at.primary], cluster_[at.secondary]) -
+          least_shared(at.primary);
+      if (best && is_bounded && bound >= least) {
+        j = last_in_same_locations(j);
+        continue;
+      }
       const PlacementRank exact = rank(at);
       if ((best && exact >= least) || !is_allowed(at)) continue;
       best = at;
