@@ -15,6 +15,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <cmath>
 #include <map>
@@ -152,6 +153,17 @@ void add_figures(const plan::Plan& plan, Metrics& metrics) {
   }
 }
 
+struct ColumnHelp {
+  std::string_view metric;
+  std::string_view text;
+};
+
+constexpr auto kColumnHelp = std::to_array<ColumnHelp>({
+    {"hinfo_node_units_total_bytes", "Size of a storage unit on a node"},
+    {"hinfo_node_units_free_bytes", "Free space of a storage unit on a node"},
+    {"hinfo_node_units_used_percent", "Percentage of a storage unit on a node that is in use"},
+});
+
 /// Text cells of a row name it (else its number from 1), number cells are what it tells.
 void add_row(const DataTable& table, std::size_t row, std::string_view tool, Metrics& metrics) {
   const ValueList& cells = table.rows[row];
@@ -164,9 +176,13 @@ void add_row(const DataTable& table, std::size_t row, std::string_view tool, Met
   for (std::size_t i = 0; i < table.columns.size(); ++i) {
     const auto number = number_of(cells[i]);
     if (!number) continue;
-    metrics.add(gauge_name(fmt::format("{}_{}_{}", tool, name_word(table.name),
-                                       name_word(table.columns[i]))),
-                fmt::format("Column {} of the table {} of {}", table.columns[i], table.name, tool),
+    const std::string name = gauge_name(
+        fmt::format("{}_{}_{}", tool, name_word(table.name), name_word(table.columns[i])));
+    const auto* help = std::ranges::find(kColumnHelp, name, &ColumnHelp::metric);
+    metrics.add(name,
+                help != kColumnHelp.end() ? std::string(help->text)
+                                          : fmt::format("Column {} of the table {} of {}",
+                                                        table.columns[i], table.name, tool),
                 labels, *number);
   }
 }

@@ -2,17 +2,20 @@
 // hinfo: what there is, group by group, and how well it is balanced.
 #include <fmt/format.h>
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
+#include "core/terminal_layout.hpp"
 #include "core/terminal_text.hpp"
 #include "ganeti/cli/hcheck.hpp"
 #include "ganeti/driver/delivery.hpp"
 #include "ganeti/driver/load.hpp"
 #include "ganeti/driver/option_tables.hpp"
 #include "ganeti/driver/tables.hpp"
+#include "ganeti/loading/unlimited_units.hpp"
 #include "ganeti/score/metrics.hpp"
 #include "tools/ganeti_tools.hpp"
 
@@ -65,6 +68,61 @@ std::string group_table(const Snapshot& snapshot, const std::vector<Part>& parts
                           fixed(full_score(snapshot.cluster, snapshot.state, part.nodes), 8)});
   }
   return "Node group information:\n" + table.render("  ");
+}
+
+struct NodeUnit {
+  std::string node;
+  std::string unit;
+  std::int64_t total_mib = 0;
+  std::int64_t free_mib = 0;
+  std::optional<double> used_percent;  ///< none if the unit has no size
+};
+
+/// A unit that stands for storage without a reported size is left out, because its size is made up.
+std::vector<NodeUnit> node_units(const Snapshot& snapshot) {
+  const Cluster& cluster = snapshot.cluster;
+  std::vector<NodeUnit> all;
+  if (!cluster.has_storage) return all;
+  for (const NodeId id : whole_part(cluster).nodes) {
+    for (const StorageUnit& unit : cluster[id].units) {
+      if (cluster[unit.key].key == kUnlimitedKey) continue;
+      const Capacity& space =
+          snapshot.state[id].capacities.at(static_cast<std::size_t>(unit.capacity));
+      NodeUnit& row = all.emplace_back(cluster[id].name, to_string(cluster[unit.key]),
+                                       space.total_mib, space.free_mib);
+      if (space.total_mib > 0)
+        row.used_percent =
+            100 * as_double(space.total_mib - space.free_mib) / as_double(space.total_mib);
+    }
+  }
+  return all;
+}
+
+std::string node_unit_text(const std::vector<NodeUnit>& units) {
+  if (units.empty()) return "";
+  using Align = TextTable::Align;
+  TextTable table{{{"Node", Align::Left},
+                   {"Unit", Align::Left},
+                   {"Size", Align::Right},
+                   {"Free", Align::Right},
+                   {"Used", Align::Right}},
+                  {}};
+  for (const NodeUnit& one : units) {
+    table.rows.push_back({one.node, one.unit, size_text(one.total_mib * kBytesPerMib),
+                          size_text(one.free_mib * kBytesPerMib),
+                          one.used_percent ? fixed(*one.used_percent, 1) + " %" : "-"});
+  }
+  return "Storage units:\n" + fitted_table(table, "  ");
+}
+
+report::DataTable node_unit_rows(const std::vector<NodeUnit>& units) {
+  report::DataTable table{
+      "node_units", {"node", "unit", "total_bytes", "free_bytes", "used_percent"}, {}};
+  for (const NodeUnit& one : units) {
+    table.rows.push_back({one.node, one.unit, bytes_of(one.total_mib), bytes_of(one.free_mib),
+                          one.used_percent ? Value(*one.used_percent) : Value()});
+  }
+  return table;
 }
 
 bool is_n1_happy(const Snapshot& snapshot, const std::vector<Part>& parts) {
@@ -123,12 +181,18 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
   const ScoreDetail score = score_detail(cluster, snapshot.state, whole.nodes);
   output.say("Cluster coefficients:\n" + score_table(cluster, score));
   output.say(fmt::format("Cluster score: {}\n", fixed(score.total, 8)));
-  output.say(ganeti::cli::unit_table(cluster, snapshot.state, whole.nodes));
+  const std::vector<NodeUnit> units = node_units(snapshot);
+  output.say(node_unit_text(units));
   if (output.is_text() && !settings.output.metrics_file) return ballast::cli::kDone;
+
+  report::Document document = ganeti::cli::info_document(snapshot, parts, settings);
+  document.tables.insert(document.tables.begin(), node_unit_rows(units));
   const auto delivered = ganeti::cli::deliver_document(
-      ganeti::cli::info_document(snapshot, parts, settings),
-      [&] { return ganeti::cli::info_page(snapshot); }, settings.output, output);
-  return delivered ? ballast::cli::kDone : delivered.error();
+      document, [&] { return ganeti::cli::info_page(snapshot); }, settings.output, output);
+  if (!delivered) return delivered.error();
+  // The brief format prints no table of a document.
+  if (settings.output.format == Format::Brief) output.document(node_unit_text(units));
+  return ballast::cli::kDone;
 }
 
 }  // namespace ballast::tools::hinfo
