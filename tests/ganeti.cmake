@@ -52,7 +52,7 @@ ballast_script_test(ganeti/htools_contract ganeti ganeti/htools_contract.py --bi
 ballast_script_test(ganeti/routine ganeti ganeti/routine.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(ganeti/tasks ganeti ganeti/tasks.py --bin "${CMAKE_BINARY_DIR}/bin")
 # Tables and models of their own; longer with BALLAST_LONG=1.
-foreach(name ganeti/random_commands ganeti/mixed_sites ganeti/small_clusters ganeti/rules_matrix ganeti/hostile_names ganeti/allocator_agreement ganeti/doctor_remedies ganeti/search_quality ganeti/minimize ganeti/harm ganeti/recovery ganeti/goals ganeti/placement ganeti/disks ganeti/headroom ganeti/nights ganeti/protection ganeti/mixed_capacity ganeti/advice model/replay_plans model/mutants model/random_mutants)
+foreach(name ganeti/random_commands ganeti/mixed_sites ganeti/small_clusters ganeti/rules_matrix ganeti/hostile_names ganeti/allocator_agreement ganeti/doctor_remedies ganeti/search_quality ganeti/minimize ganeti/harm ganeti/recovery ganeti/goals ganeti/placement ganeti/disks ganeti/headroom ganeti/nights ganeti/protection ganeti/mixed_capacity ganeti/capacity_figures ganeti/advice model/replay_plans model/mutants model/random_mutants)
   get_filename_component(label "${name}" DIRECTORY)
   ballast_script_test(${name} ${label} ${name}.py --bin "${CMAKE_BINARY_DIR}/bin")
 endforeach()

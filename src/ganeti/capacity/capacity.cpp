@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cassert>
 #include <cmath>
 #include <cstddef>
 #include <map>
@@ -15,6 +16,7 @@
 #include "ganeti/capacity/capacity.hpp"
 #include "ganeti/capacity/filler.hpp"
 #include "ganeti/capacity/place.hpp"
+#include "ganeti/capacity/tiers.hpp"
 #include "ganeti/model/lookup.hpp"
 #include "ganeti/model/storage_units.hpp"
 
@@ -86,20 +88,17 @@ class CapacityPlanner::Impl {
 
   CapacityRun tiered(std::span<const InstanceSize> sizes) {
     if (is_suppressed()) return suppressed_run(sizes.front());
-    CapacityFiller filler(cluster_, state_, ready_scene());
-    ReasonCounts failures{};
-    for (const InstanceSize& size : sizes) {
-      failures = filler.fill_shrinking(size, limit());
-      if (std::cmp_equal(filler.placed(), options_.max_length)) break;
-    }
-    return {filler.take(), failures, false, filler.last_size()};
+    return alloc::fill_in_tiers(cluster_, state_, ready_scene(), sizes, limit());
   }
 
   ThoroughRun thorough(std::span<const InstanceSize> sizes, const InstanceSize& standard) {
     CapacityRun usual = tiered(sizes);
     if (usual.is_suppressed) return {std::move(usual), 0, 0, 0, {}};
-    constexpr std::int64_t kMostWork = 60'000'000;  // It takes two to three seconds.
-    alloc::ThoroughSearch search(cluster_, state_, ready_scene(), standard, limit(), kMostWork);
+    // The work takes about one second on up to 20 nodes, and two to three seconds from 50 nodes on.
+    constexpr std::int64_t kWorkPerNode = 1'200'000;
+    const std::int64_t most_work =
+        kWorkPerNode * std::clamp<std::int64_t>(std::ssize(cluster_.nodes), 20, 50);
+    alloc::ThoroughSearch search(cluster_, state_, ready_scene(), standard, limit(), most_work);
     standard_ = fill(standard);
     return search.run(sizes, std::move(usual), *standard_);
   }
@@ -107,6 +106,12 @@ class CapacityPlanner::Impl {
   std::vector<FullNode> why_full(const CapacityRun& run) {
     if (run.is_suppressed) return alloc::nodes_that_lack_memory(cluster_, state_, bad_nodes_);
     return alloc::who_refuses(cluster_, state_, ready_scene(), run);
+  }
+
+  std::vector<Refusal> refusals(const CapacityRun& run) {
+    if (run.is_suppressed) return {refusal(FailReason::N1, Rule::GlobalNPlusOne, NodeId(), 0, 0)};
+    assert(scene_ && std::cmp_not_equal(run.filled.placed(), options_.max_length));
+    return alloc::refusals_at_end(*scene_, run);
   }
 
  private:
@@ -208,6 +213,10 @@ OrCapacityFailure<ThoroughRun> CapacityPlanner::thorough(std::span<const Instanc
 
 OrCapacityFailure<std::vector<FullNode>> CapacityPlanner::why_full(const CapacityRun& run) {
   return told_as_value([&] { return impl_->why_full(run); });
+}
+
+std::vector<Refusal> CapacityPlanner::refusals(const CapacityRun& run) {
+  return impl_->refusals(run);
 }
 
 namespace {

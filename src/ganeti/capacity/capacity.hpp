@@ -115,6 +115,9 @@ class CapacityPlanner {
                                           const InstanceSize& standard);
   /// Who refuses one more of the run's last size; see below.
   OrCapacityFailure<std::vector<FullNode>> why_full(const CapacityRun& run);
+  /// The rules that why_full() finds, once for each node. This is quick, because it simulates no
+  /// failure. Precondition: this planner made the run, and `max_length` did not end it.
+  std::vector<Refusal> refusals(const CapacityRun& run);
 
  private:
   class Impl;

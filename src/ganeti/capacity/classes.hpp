@@ -164,6 +164,8 @@ class CapacityFinder {
   void set_wanted(const Wanted& wanted);
   /// The failures are only counted where nothing fits or `with_failures` asks for them.
   Attempt attempt(bool with_failures);
+  /// The candidates that have no room, by reason.
+  ReasonCounts refusals();
   /// As attempt() where it is known to choose the node for an instance without partner, as after
   /// the same state came back. None: the classes do not help.
   std::optional<Attempt> attempt_known(NodeId node, bool with_failures);

@@ -16,8 +16,6 @@ namespace {
 constexpr std::int64_t kSmallBurst = 10;
 /// The mirrored instances that share one test by counting.
 constexpr std::int64_t kCountedBurst = 32;
-/// After so many sizes in vain, it pays to ask whether any smaller one can fit.
-constexpr std::size_t kLongDescent = 4;
 
 // The work for each node: to copy it, to try a new size on it, and to choose among the nodes.
 constexpr std::int64_t kCopyWork = 300;
@@ -25,6 +23,9 @@ constexpr std::int64_t kSizeWork = 30;
 constexpr std::int64_t kChoiceWork = 4;
 // The work to place an instance on one pair of nodes without a screen.
 constexpr std::int64_t kPairWork = 15;
+// The check counts only the nodes that it looks at, but each of its steps costs as much as this
+// many more.
+constexpr std::int64_t kCheckOverhead = 24;
 
 /// A redundancy test on a drbd instance without secondary ends the reference.
 bool is_broken(const Cluster& cluster, const State& state) {
@@ -83,11 +84,14 @@ CapacityFiller::CapacityFiller(const Cluster& cluster, const State& state,
 void CapacityFiller::spend_per_node(std::int64_t work) { spend(work * std::ssize(nodes_)); }
 
 void CapacityFiller::spend(std::int64_t work) {
-  if (budget_ != nullptr && (*budget_ -= work) < 0) throw OutOfWork{};
+  if (budget_ == nullptr) return;
+  const std::int64_t effort = check_.effort() + check_.work();
+  const std::int64_t checks = effort - std::exchange(spent_effort_, effort);
+  *budget_ -= work + checks + checks * kCheckOverhead / std::ssize(nodes_);
+  if (*budget_ < 0) throw OutOfWork{};
 }
 
 ReasonCounts CapacityFiller::fill(const InstanceSize& size, Limit limit) {
-  last_size_ = size;
   keeps_burst_ = false;
   // htools accepts negative sizes, and such an instance adds free capacity.
   if (size.memory_mib < 0 || size.disk_mib < 0) is_hopeless_ = false;
@@ -115,9 +119,7 @@ CapacityFiller::Limit CapacityFiller::fill_while_counted(const InstanceSize& siz
     fill_plainly(size, false, std::min(kCountedBurst, limit.value_or(kCountedBurst)));
     if (cluster_.instances.size() == before) break;
 
-    const std::int64_t effort = check_.effort();
     is_counting_enough_ = std::ranges::all_of(tested_by_group_, group_holds);
-    spend(check_.effort() - effort);
     if (!is_counting_enough_) remove_all_after(before);
     if (limit) *limit -= static_cast<std::int64_t>(cluster_.instances.size() - before);
     trial_.forget();
@@ -277,7 +279,6 @@ FilledCluster CapacityFiller::take() {
 
 void CapacityFiller::forget() {
   failed_.clear();
-  fitting_.clear();
   judged_.clear();
   rejected_.clear();
   accepted_.reset();
@@ -327,7 +328,7 @@ Verdict CapacityFiller::judge(NodeId node, const Wanted& wanted) {
 bool CapacityFiller::passes_test(NodeId suspect) {
   if (!has_broken_instance_) return are_evacuable(tested_, suspect);
   // The order of the nodes decides whether htools reaches the broken instance.
-  return worse_.holds(cluster_, state()) &&
+  return is_no_worse() &&
          answer_of(global_redundancy(cluster_, state(), nodes_, scene_.redundancy));
 }
 
@@ -337,10 +338,13 @@ bool CapacityFiller::passes_group_test(NodeId primary) {
 }
 
 bool CapacityFiller::are_evacuable(std::vector<NodeId>& nodes, NodeId suspect) {
-  const std::int64_t before = check_.effort();
-  const bool holds = check_.holds(nodes, contains(nodes, suspect) ? suspect : NodeId());
-  spend(check_.effort() - before);
-  return holds && worse_.holds(cluster_, state());
+  spend_per_node(kChoiceWork);
+  return check_.holds(nodes, contains(nodes, suspect) ? suspect : NodeId()) && is_no_worse();
+}
+
+bool CapacityFiller::is_no_worse() {
+  spend_per_node(kCopyWork * std::ssize(scene_.redundancy.exempt_nodes));
+  return worse_.holds(cluster_, state());
 }
 
 void CapacityFiller::note_rejection() {
@@ -363,7 +367,7 @@ void CapacityFiller::note_rejection() {
 bool CapacityFiller::is_redundant() {
   const Verdict verdict = equal_nodes_ ? check_.judge(equal_nodes_->to_test()) : Verdict::Unknown;
   if (verdict == Verdict::Unknown) return passes_test({});
-  return verdict == Verdict::Holds && worse_.holds(cluster_, state());
+  return verdict == Verdict::Holds && is_no_worse();
 }
 
 bool CapacityFiller::stays_redundant(const Wanted& wanted, const Placed& placed) {
@@ -384,119 +388,17 @@ bool CapacityFiller::stays_redundant(const Wanted& wanted, const Placed& placed)
   return false;
 }
 
-ReasonCounts CapacityFiller::fill_shrinking(const InstanceSize& size, Limit limit) {
-  // Smaller and smaller sizes are tried below a size that no longer fits. Once one of them fits,
-  // the larger ones are done with; until then each of them still has its other reasons to answer.
-  std::vector<Tier> tiers;
-  Tier next{size, {}};
-  ReasonCounts result{};
-  using Descent = std::pair<std::size_t, FailReason>;
-  std::optional<Descent> bisected;
-  for (;;) {
-    for (std::optional<InstanceSize> smaller = next.size; smaller;) {
-      next.size = *smaller;
-      const std::size_t before = placed();
-      result = next.failures =
-          fill(next.size, limit ? Limit(*limit - static_cast<std::int64_t>(before)) : limit);
-      if (placed() > before) tiers.clear();
-      if (limit && std::cmp_equal(*limit, placed())) return result;
-      tiers.push_back(next);
-      const FailReason reason = by_frequency(next.failures).back();
-      smaller = shrunk(next.size, reason);
-      // One bisection is cheaper than a test of the rejected pairs with each size on the way down.
-      if (smaller && !rejected_.empty() &&
-          std::exchange(bisected, Descent(placed(), reason)) != Descent(placed(), reason))
-        (void)skip_rejected(reason, *smaller);
-    }
-    std::optional<InstanceSize> fitting;
-    while (!fitting) {
-      if (tiers.empty()) return result;
-      next = tiers.back();
-      tiers.pop_back();
-      result = next.failures;
-      last_size_ = next.size;
-      fitting = fit_by_any(next);
-    }
-    next.size = *fitting;
-  }
-}
-
-std::optional<InstanceSize> CapacityFiller::fit_by_any(const Tier& tier) {
-  if (is_hopeless_) return std::nullopt;
-  std::vector<FailReason> reasons = by_frequency(tier.failures);
-  std::reverse(reasons.begin(), reasons.end());
-  for (const FailReason reason : reasons) {
-    if (const auto fitting = fit_by(reason, tier.size)) return fitting;
-  }
-  return std::nullopt;
-}
-
-std::optional<InstanceSize> CapacityFiller::fit_by(FailReason reason, const InstanceSize& size) {
-  std::vector<InstanceSize> tried;
-  std::optional<InstanceSize> found;
-  bool has_skipped = false;
-  for (std::optional<InstanceSize> next = size; next;) {
-    const auto known = fitting_.find({reason, *next});
-    if (known != fitting_.end()) {
-      found = known->second;
-      break;
-    }
-    tried.push_back(*next);
-    if (!shrunk(*next, reason)) break;
-    if (tried.size() == kLongDescent && !may_fit_by(reason, *next)) break;
-    if (!rejected_.empty() && !std::exchange(has_skipped, true)) {
-      next = skip_rejected(reason, *next);
-      if (!next) break;
-    }
-    const Attempt attempt = ask(*next);
-    if (attempt.placed) found = *next;
-    if (attempt.placed || attempt.failures[static_cast<std::size_t>(reason)] == 0) break;
-    next = shrunk(*next, reason);
-  }
-  // All sizes on the way have the same answer.
-  for (const InstanceSize& one : tried) fitting_[{reason, one}] = found;
-  return found;
-}
-
-// The instance policy is left out, because it also rejects sizes that are too small.
-bool CapacityFiller::may_fit_by(FailReason reason, InstanceSize size) const {
-  while (const auto smaller = shrunk(size, reason)) size = *smaller;
+ReasonCounts CapacityFiller::failures_if_full(const InstanceSize& size) {
   const Wanted wanted(cluster_, scene_.options, size);
-  bool has_primary = false;
-  int usable = 0;
-  for (const CapacityCandidate& candidate : scene_.candidates) {
-    const NodeId node = candidate.primary;
-    const InstanceRef ref{{}, &wanted.of(cluster_[node].group), {node, {}, 0}, true};
-    NodeState after = state()[node];
-    const bool is_primary = !add_primary(cluster_, node, after, ref, Checks::All);
-    has_primary |= is_primary;
-    after = state()[node];
-    if (is_primary || !add_secondary(cluster_, node, after, ref, {}, Checks::All)) ++usable;
-    if (has_primary && usable >= (is_mirrored() ? 2 : 1)) return true;
-  }
-  return false;
-}
-
-// A smaller instance leaves more room for a failure. So if the smallest one that the policy allows
-// fails the test, the larger ones need not be tried.
-std::optional<InstanceSize> CapacityFiller::skip_rejected(FailReason reason,
-                                                          const InstanceSize& size) {
-  std::vector sizes{size};
-  while (const auto smaller = shrunk(sizes.back(), reason)) sizes.push_back(*smaller);
-
-  for (; !sizes.empty(); sizes.pop_back()) {
-    const Attempt attempt = ask(sizes.back());
-    if (attempt.placed) break;
-    if (attempt.failures[static_cast<std::size_t>(FailReason::N1)] > 0) return std::nullopt;
-  }
-  if (sizes.empty()) return std::nullopt;
-
-  const auto passing =
-      std::ranges::partition_point(sizes, [&](const InstanceSize& one) { return !fits(one); });
-  // Between two ranges of a policy, sizes fail although larger ones may fit.
-  const bool has_gaps = std::ranges::any_of(
-      cluster_.groups, [](const Group& group) { return group.policy.ranges.size() > 1; });
-  return passing == sizes.begin() || has_gaps ? size : *std::prev(passing);
+  finder_.set_wanted(wanted);
+  update_pools(&wanted);
+  ReasonCounts failures = finder_.refusals();
+  std::int64_t places = 0;
+  for (const CapacityCandidate& candidate : scene_.candidates)
+    places += std::max<std::int64_t>(1, std::ssize(candidate.secondaries));
+  failures[static_cast<std::size_t>(FailReason::N1)] +=
+      places - std::ranges::fold_left(failures, std::int64_t{0}, std::plus());
+  return failures;
 }
 
 Attempt CapacityFiller::ask(const InstanceSize& size) {
@@ -515,39 +417,6 @@ Attempt CapacityFiller::ask(const InstanceSize& size) {
   // The reasons only lead to smaller sizes, and none of them can pass.
   if (is_hopeless_) return {};
   return search_tested_pairs(wanted);
-}
-
-std::optional<InstanceSize> shrunk(const InstanceSize& size, FailReason reason) {
-  const auto by = [&](std::int64_t InstanceSize::* figure, std::int64_t step,
-                      std::int64_t least) -> std::optional<InstanceSize> {
-    InstanceSize smaller = size;
-    smaller.*figure -= step;
-    if (smaller.*figure < least) return std::nullopt;
-    return smaller;
-  };
-  constexpr std::int64_t kMemoryStep = 64;
-  constexpr std::int64_t kDiskStep = 256;
-  switch (reason) {
-    case FailReason::Mem:
-      return by(&InstanceSize::memory_mib, kMemoryStep, kMemoryStep);
-    case FailReason::Disk:
-      return by(&InstanceSize::disk_mib, kDiskStep, kDiskStep);
-    case FailReason::Cpu:
-      return by(&InstanceSize::vcpus, 1, 1);
-    case FailReason::Spindles:
-      return by(&InstanceSize::spindles, 1, 1);
-    default:
-      return std::nullopt;
-  }
-}
-
-std::vector<FailReason> by_frequency(const ReasonCounts& counts) {
-  std::vector<FailReason> reasons;
-  for (std::size_t r = 0; r < counts.size(); ++r) reasons.push_back(static_cast<FailReason>(r));
-  std::stable_sort(reasons.begin(), reasons.end(), [&](FailReason a, FailReason b) {
-    return counts[static_cast<std::size_t>(a)] < counts[static_cast<std::size_t>(b)];
-  });
-  return reasons;
 }
 
 namespace {

@@ -44,7 +44,7 @@ class NoWorse {
 std::vector<GroupId> groups_that_test_pairs(const Cluster& cluster, const State& state,
                                             const CapacityOptions& options);
 
-// The loops that fill a cluster: the reference's bursts, tests and tiers.
+// The loops that fill a cluster: the reference's bursts and tests.
 
 /// Thrown inside, told as a value outside.
 struct CapacityStop {
@@ -79,25 +79,24 @@ class CapacityFiller {
   /// One size until nothing fits. Why the last attempt failed; where the limit ended the run, the
   /// counts of a last attempt that would have succeeded.
   ReasonCounts fill(const InstanceSize& size, Limit limit);
-  /// As fill, then with ever smaller sizes. This limit includes the instances of earlier calls.
-  ReasonCounts fill_shrinking(const InstanceSize& size, Limit limit);
 
-  /// Whether one more of that size could be placed now.
+  /// Tries one more instance of that size without placing it.
+  Attempt ask(const InstanceSize& size);
   [[nodiscard]] bool fits(const InstanceSize& size) { return ask(size).placed.has_value(); }
+  /// What ask() counts if nothing fits. No failure is simulated: each candidate that has room
+  /// counts as FailN1.
+  ReasonCounts failures_if_full(const InstanceSize& size);
+  /// Whether it is known that no instance of any size can pass the global N+1 test.
+  [[nodiscard]] bool is_hopeless() const { return is_hopeless_; }
+  [[nodiscard]] bool tests_pairs() const { return !scene_.pair_groups.empty(); }
 
   [[nodiscard]] std::size_t placed() const { return cluster_.instances.size() - existing_; }
-  [[nodiscard]] const InstanceSize& last_size() const { return last_size_; }
   FilledCluster take();
 
  private:
   struct Ended {
     ReasonCounts failures{};
     bool nothing_fits = false;  ///< else the limit ended it
-  };
-  /// A size that has been filled, and the smaller one that is being tried below it.
-  struct Tier {
-    InstanceSize size;
-    ReasonCounts failures;
   };
 
   Ended fill_plainly(const InstanceSize& size, bool is_tested, Limit limit);
@@ -116,6 +115,7 @@ class CapacityFiller {
   [[nodiscard]] std::int64_t burst_of(const InstanceSize& size, bool is_huge) const;
   void add(const Wanted& wanted, Placed&& placed);
   void spend_per_node(std::int64_t work);
+  /// Also charges what the N+1 check has done since the last call.
   void spend(std::int64_t work);
   void forget();
   /// Takes the last instances off again, all of one size and placed by attempt_plain().
@@ -133,27 +133,20 @@ class CapacityFiller {
   /// The same for the group that has received a pair on this primary node.
   [[nodiscard]] bool passes_group_test(NodeId primary);
   [[nodiscard]] bool are_evacuable(std::vector<NodeId>& nodes, NodeId suspect);
+  [[nodiscard]] bool is_no_worse();
   /// Call after a placement that failed the test has been taken back.
   void note_rejection();
   [[nodiscard]] bool is_redundant();
   /// With the candidate in place.
   [[nodiscard]] bool stays_redundant(const Wanted& wanted, const Placed& placed);
-  std::optional<InstanceSize> fit_by(FailReason reason, const InstanceSize& size);
-  /// False if too few nodes have room however far the size shrinks for this reason.
-  [[nodiscard]] bool may_fit_by(FailReason reason, InstanceSize size) const;
-  /// The size from which to go on shrinking; none if no smaller one passes the global N+1 test of a
-  /// mirrored instance. Afterwards is_rejected() knows the pairs that fail on the way down.
-  std::optional<InstanceSize> skip_rejected(FailReason reason, const InstanceSize& size);
-  std::optional<InstanceSize> fit_by_any(const Tier& tier);
-  Attempt ask(const InstanceSize& size);
   [[nodiscard]] const State& state() const { return trial_.state(); }
   [[nodiscard]] bool is_mirrored() const {
     return scene_.options.disk_template == DiskTemplate::Drbd;
   }
-  [[nodiscard]] bool tests_pairs() const { return !scene_.pair_groups.empty(); }
 
   const CapacityScene& scene_;
   std::int64_t* budget_;
+  std::int64_t spent_effort_ = 0;
   Cluster cluster_;
   FailureCheck check_;
   TrialState& trial_ = check_.trial();
@@ -172,25 +165,17 @@ class CapacityFiller {
   bool is_hopeless_ = false;               ///< no further instance can pass the test
   std::optional<std::size_t> hopeful_at_;  ///< placed() when that was last found to be false
   bool has_broken_instance_ = false;       ///< a redundancy test may end the reference
-  InstanceSize last_size_;
   /// Nodes that the next attempts without a test will choose for that size, the next one last:
   /// bursts are repeated in smaller ones from the same state on.
   std::vector<NodeId> ahead_;
   InstanceSize ahead_size_;
   /// What is known of the present state, forgotten with each new instance: sizes that nothing
-  /// takes, what fit_by found, the verdicts of judge() by the first of equal nodes, and the last
+  /// takes, the verdicts of judge() by the first of equal nodes, and the last
   /// size with which a pair failed the test.
   std::map<InstanceSize, ReasonCounts> failed_;
-  std::map<std::pair<FailReason, InstanceSize>, std::optional<InstanceSize>> fitting_;
   std::map<std::pair<NodeId, InstanceSize>, Verdict> judged_;
   std::map<CapacityFinder::Pair, InstanceSize> rejected_;
   std::optional<std::pair<CapacityFinder::Pair, InstanceSize>> accepted_;  ///< the last that passed
 };
-
-/// One step smaller where that answers the reason; none: it cannot.
-std::optional<InstanceSize> shrunk(const InstanceSize& size, FailReason reason);
-
-/// All reasons, the most frequent last; of equally frequent ones in their own order.
-std::vector<FailReason> by_frequency(const ReasonCounts& counts);
 
 }  // namespace ballast::ganeti::alloc

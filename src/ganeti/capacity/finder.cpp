@@ -65,10 +65,15 @@ Attempt CapacityFinder::attempt(bool with_failures) {
     if (const auto node = find_single({})) best = Pair(*node, NodeId());
   }
   if (found_infinite_) return place_one_by_one(cluster_, state_, *wanted_, candidates_, {});
-  if (!best || with_failures)
-    is_pair_ ? count_pair_failures(found.failures) : count_single_failures(found.failures);
+  if (!best || with_failures) found.failures = refusals();
   if (best) found.placed = placed_on(best->first, best->second);
   return found;
+}
+
+ReasonCounts CapacityFinder::refusals() {
+  ReasonCounts failures{};
+  is_pair_ ? count_pair_failures(failures) : count_single_failures(failures);
+  return failures;
 }
 
 std::optional<CapacityFinder::Pair> CapacityFinder::find_by_placer(const NodeFilter& filter) {

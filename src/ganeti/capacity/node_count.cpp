@@ -133,7 +133,7 @@ class NodeCounter {
       return;
     }
     if (is_repacking_ && is_saved_by_repacking(added, *trial)) return;
-    found_.too_few = {added, trial->run && trial->run->is_suppressed, {}};
+    found_.too_few = {added, trial->run && trial->run->is_suppressed, {}, {}};
     too_few_ = std::move(trial);
   }
 
@@ -205,11 +205,15 @@ class NodeCounter {
     if (!found_.too_few || !too_few_->run) return;
     std::vector<FullNode>& why = found_.too_few->why;
     why = too_few_->planner->why_full(*too_few_->run).value_or(std::vector<FullNode>());
+    found_.too_few->refusals = too_few_->planner->refusals(*too_few_->run);
     // If the new nodes lack a unit, the limits of the others are not what decides.
     const auto unfit = filtered(why, [&](const FullNode& one) {
       return one.primary.index() >= existing_ && one.refusal.rule == Rule::UnitMissing;
     });
-    if (!unfit.empty() && unfit.size() == found_.too_few->added) why = unfit;
+    if (!unfit.empty() && unfit.size() == found_.too_few->added) {
+      why = unfit;
+      found_.too_few->refusals = mapped(unfit, &FullNode::refusal);
+    }
   }
 
   const Cluster& cluster_;

@@ -27,6 +27,7 @@ struct NodeCount {
     std::size_t added = 0;
     bool is_suppressed = false;
     std::vector<FullNode> why;
+    std::vector<Refusal> refusals;  ///< as CapacityPlanner::refusals()
   };
   /// One node fewer than `enough`, or else the number at which the search gave up.
   std::optional<TooFew> too_few;

@@ -267,6 +267,22 @@ ThoroughRun ThoroughSearch::run(std::span<const InstanceSize> sizes, CapacityRun
 namespace ballast::ganeti::alloc {
 namespace {
 
+/// The refusal of the primary node, or else those of its partners.
+std::vector<FullNode> lack_of_room(const FilledCluster& filled, const Wanted& wanted,
+                                   const CapacityCandidate& candidate) {
+  const NodeId node = candidate.primary;
+  const InstanceRef ref{{}, &wanted.of(filled.cluster[node].group), {node, NodeId(), 0}, true};
+  NodeState after;
+  if (const auto no = put_primary(filled.cluster, filled.state[node], ref, after))
+    return {{node, NodeId(), *no, {}}};
+  std::vector<FullNode> found;
+  for (const NodeId partner : candidate.secondaries) {
+    if (const auto no = put_secondary(filled.cluster, partner, filled.state[partner], ref, after))
+      found.push_back({node, partner, *no, {}});
+  }
+  return found;
+}
+
 class Refusing {
  public:
   Refusing(const Cluster& cluster, const State& state, const CapacityScene& scene,
@@ -279,7 +295,8 @@ class Refusing {
                                                  : std::vector<NodeId>()) {}
 
   std::vector<FullNode> all() {
-    for (const CapacityCandidate& candidate : scene_.candidates) ask(candidate);
+    for (const CapacityCandidate& candidate : scene_.candidates)
+      append_all(found_, lack_of_room(filled_, wanted_, candidate));
     if (scene_.options.capacity_checks && !has_secondary(scene_.options.disk_template))
       ask_rest(whole_part(filled_.cluster).nodes);
     for (const GroupId group : scene_.pair_groups)
@@ -288,22 +305,6 @@ class Refusing {
   }
 
  private:
-  void ask(const CapacityCandidate& candidate) {
-    const NodeId node = candidate.primary;
-    InstanceRef ref{
-        InstanceId(), &wanted_.of(filled_.cluster[node].group), {node, NodeId(), 0}, true};
-    NodeState after;
-    if (const auto no = put_primary(filled_.cluster, filled_.state[node], ref, after)) {
-      found_.push_back({node, NodeId(), *no, {}, false, false, false});
-      return;
-    }
-    for (const NodeId partner : candidate.secondaries) {
-      if (const auto no =
-              put_secondary(filled_.cluster, partner, filled_.state[partner], ref, after))
-        found_.push_back({node, partner, *no, {}, false, false, false});
-    }
-  }
-
   /// For each of these nodes that has room for the instance, notes which of them could then not be
   /// evacuated. The best pair of a primary node stands for all of its pairs.
   void ask_rest(std::vector<NodeId> tested) {
@@ -383,6 +384,25 @@ std::string largest_of_peer(const Cluster& cluster, const State& state, NodeId n
 std::vector<FullNode> who_refuses(const Cluster& cluster, const State& state,
                                   const CapacityScene& scene, const CapacityRun& run) {
   return Refusing(cluster, state, scene, run).all();
+}
+
+std::vector<Refusal> refusals_at_end(const CapacityScene& scene, const CapacityRun& run) {
+  const Wanted wanted(run.filled.cluster, scene.options, run.last_size);
+  std::vector<Refusal> found;
+  std::set<std::pair<NodeId, Rule>> seen;
+  for (const CapacityCandidate& candidate : scene.candidates) {
+    const std::vector<FullNode> full = lack_of_room(run.filled, wanted, candidate);
+    // The run has ended, so a place with room has failed the global N+1 test.
+    if (full.empty() ||
+        (!full.front().secondary.is_none() && full.size() < candidate.secondaries.size())) {
+      found.push_back(refusal(FailReason::N1, Rule::GlobalNPlusOne, candidate.primary, 0, 0));
+      continue;
+    }
+    for (const FullNode& one : full) {
+      if (seen.emplace(one.refusal.node, one.refusal.rule).second) found.push_back(one.refusal);
+    }
+  }
+  return found;
 }
 
 std::vector<FullNode> nodes_that_lack_memory(const Cluster& cluster, const State& state,

@@ -55,6 +55,9 @@ class ThoroughSearch {
 std::vector<FullNode> who_refuses(const Cluster& cluster, const State& state,
                                   const CapacityScene& scene, const CapacityRun& run);
 
+/// As CapacityPlanner::refusals(), for a run that tried to place instances.
+std::vector<Refusal> refusals_at_end(const CapacityScene& scene, const CapacityRun& run);
+
 /// For a run that tried nothing: the nodes and whose failover finds no memory there.
 std::vector<FullNode> nodes_that_lack_memory(const Cluster& cluster, const State& state,
                                              std::span<const NodeId> nodes);

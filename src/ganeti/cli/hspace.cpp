@@ -109,26 +109,11 @@ std::string line_of(CapacityFailure failure, const Output& output) {
   return "";
 }
 
-/// The resource or the storage unit that most nodes lack. Nodes that do not have a unit at all
-/// count only if no other reason exists.
-std::string deciding_resource(const Cluster& cluster, const CapacityWhy& why) {
-  // These are in the order of FailReason.
-  constexpr std::array<std::string_view, kReasonCount> kNames{
-      "memory",     "disk space",      "vCPUs",
-      "N+1",        "placement rules", "migration tags",
-      "disk count", "spindles",        "the number of nodes"};
-  std::map<std::string, std::pair<std::size_t, std::size_t>> counts;
-  for (const FullNode& one : why.nodes) {
-    const Refusal& no = one.refusal;
-    std::string name(kNames.at(static_cast<std::size_t>(no.reason)));
-    if (!no.unit.is_none()) name = to_string(cluster[no.unit]);
-    if (no.rule >= Rule::PolicyMemory && no.rule <= Rule::PolicyTemplate)
-      name = "the instance policy";
-    ++(no.rule == Rule::UnitMissing ? counts[name].second : counts[name].first);
-  }
-  if (counts.empty()) return std::string(kNames.back());
-  return std::ranges::max_element(counts, {}, [](const auto& entry) { return entry.second; })
-      ->first;
+/// Empty if -l ended the run.
+std::string limit_of(CapacityPlanner& planner, const CapacityOptions& options,
+                     const CapacityRun& run) {
+  if (!run.is_suppressed && std::cmp_equal(run.filled.placed(), options.max_length)) return "";
+  return limit_text(run.filled.cluster, planner.refusals(run));
 }
 
 Value capacity_shaping(const HspaceSettings& settings, const CapacityOptions& options) {
@@ -228,7 +213,8 @@ class CapacityPresentation::Impl {
 
  private:
   /// How many instances of the standard size fit, and what stops the next one.
-  std::string answer_line(const CapacityRun& run) {
+  std::string answer_line(const CapacityAnswer& answer) {
+    const CapacityRun& run = answer.run;
     if (run.is_suppressed) {
       const auto names =
           mapped(planner_.bad_nodes(), [&](NodeId node) { return found_.cluster[node].alias; });
@@ -240,17 +226,14 @@ class CapacityPresentation::Impl {
     const std::size_t placed = run.filled.placed();
     const std::string count =
         fmt::format("{} {}", counted(placed, "more instance"), of_count(placed, "fits", "fit"));
-    if (std::cmp_equal(placed, found_.options.max_length))
-      return fmt::format("At least {}; -l stops the count there.", count);
-    const CapacityWhy why{RunKind::Standard, run.last_size, false,
-                          planner_.why_full(run).value_or(std::vector<FullNode>())};
-    return fmt::format("{}; the limit is {}.", count, deciding_resource(run.filled.cluster, why));
+    if (answer.limit.empty()) return fmt::format("At least {}; -l stops the count there.", count);
+    return fmt::format("{}; the limit is {}.", count, answer.limit);
   }
 
   std::string summary_text() {
     const CapacityAnswer& standard = found_.answers.back();
     std::vector<std::string> lines{
-        answer_line(standard.run),
+        answer_line(standard),
         fmt::format("Each instance has {} disk, {} of memory, {} and the disk template {} (see "
                     "--standard-alloc and --disk-template).",
                     found_.options.disk_template == DiskTemplate::Diskless
@@ -284,8 +267,8 @@ class CapacityPresentation::Impl {
       document.summary.set("instances_of_decreasing_size",
                            found_.answers.front().run.filled.placed());
     document.findings = why_findings(found_);
-    return report::fit_to_comment(ballast::cli::render_document(
-        document, {answer_line(standard.run), "", {}}, Format::Markdown));
+    return report::fit_to_comment(
+        ballast::cli::render_document(document, {answer_line(standard), "", {}}, Format::Markdown));
   }
 
   [[nodiscard]] bool asks_for_tiers() const {
@@ -345,7 +328,8 @@ class CapacityPresentation::Impl {
   }
 
   OrExit<void> tell(RunKind kind, const InstanceSize& size, CapacityRun&& run) {
-    CapacityAnswer answer{kind, size, std::move(run), {}, {}};
+    CapacityAnswer answer{kind, size, std::move(run), {}, {}, {}};
+    answer.limit = limit_of(planner_, found_.options, answer.run);
     answer.totals = cluster_totals(answer.run.filled.cluster, answer.run.filled.state);
     const auto candidates = planner_.candidates();
     if (candidates) answer.refusals = refusing_units(answer.run, found_.options, *candidates);
@@ -403,15 +387,12 @@ class CapacityPresentation::Impl {
       options.units.assign(options.units.size(), unit);
       if (options.units == found_.options.units) {
         const CapacityAnswer& standard = found_.answers.back();
-        found_.units.push_back({unit, standard.run.filled.placed(), standard.refusals});
+        found_.units.push_back({unit, standard.run.filled.placed(), standard.limit});
         continue;
       }
       CapacityPlanner planner(cluster, found_.state, options);
-      const auto candidates = planner.candidates();
-      const auto run = planner.fixed(size);
-      if (!run || !candidates) continue;
-      found_.units.push_back(
-          {unit, run->filled.placed(), refusing_units(*run, options, *candidates)});
+      if (const auto run = planner.fixed(size))
+        found_.units.push_back({unit, run->filled.placed(), limit_of(planner, options, *run)});
     }
     if (!is_for_machines()) output_.say(unit_capacity_table(found_));
     return {};
@@ -478,16 +459,16 @@ Exit tell_count(const Snapshot& snapshot, const CapacityOptions& options, const 
   const std::string wanted = counted(options.max_length, "more instance");
   CapacityFindings findings{snapshot.cluster, snapshot.state, {}, options, {}, {}, {}, {}};
   std::string headline = fmt::format("No node has to be added for {}.", wanted);
-  std::string resource;
+  std::string limit;
   if (too_few) {
     const CapacityWhy why{RunKind::Standard, size, too_few->is_suppressed, too_few->why};
     const std::size_t fitting = placed.at(too_few->added);
-    resource = deciding_resource(snapshot.cluster, why);
+    limit = limit_text(snapshot.cluster, too_few->refusals);
     headline = enough ? fmt::format("Add {} for {}.", counted(enough->added, "node"), wanted)
                       : fmt::format("No number of such nodes was found for {}.", wanted);
     headline +=
         fmt::format(" With {}, {} {}; the limit is {}.", counted(too_few->added, "new node"),
-                    fitting, of_count(fitting, "fits", "fit"), resource);
+                    fitting, of_count(fitting, "fits", "fit"), limit);
     if (!why.nodes.empty()) findings.why.push_back(why);
   }
   if (enough) headline += tightness_text(*enough, settings);
@@ -508,7 +489,7 @@ Exit tell_count(const Snapshot& snapshot, const CapacityOptions& options, const 
   document.tool = "hspace";
   document.options = capacity_shaping(settings, options);
   document.summary.set("nodes_to_add", enough ? Value(enough->added) : Value())
-      .set("limited_by", resource.empty() ? Value() : Value(resource))
+      .set("limited_by", limit.empty() ? Value() : Value(limit))
       .set("instances_needing_moves", enough ? enough->repacked : 0);
   document.findings = why_findings(findings);
   document.tables.push_back(

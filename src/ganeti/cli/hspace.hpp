@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,7 +34,11 @@ struct CapacityAnswer {
   CapacityRun run;
   ClusterTotals totals;  ///< at its end
   std::vector<UnitRefusals> refusals;
+  std::string limit;  ///< as limit_text(); empty if -l ended the run
 };
+
+/// The rule by which most nodes reject one more instance, such as "the spindle ratio".
+std::string limit_text(const Cluster& cluster, std::span<const Refusal> refusals);
 
 /// The reason that most candidates gave; of equally frequent ones the first in order.
 FailReason main_reason(const ReasonCounts& failures);
@@ -90,11 +95,11 @@ class CapacityKeys {
 std::string units_in_words(const Cluster& cluster, const std::vector<UnitRefusals>& refusals);
 
 /// How many of the standard size fit where the disks ask for each unit of their type in turn, and
-/// which units are full then. Empty where storage does not count.
+/// what limits them. Empty where storage does not count.
 struct UnitCapacity {
   StorageKeyId unit;
   std::size_t placed = 0;
-  std::vector<UnitRefusals> refusals;
+  std::string limit;
 };
 
 /// What --thorough found beside the tiers.
@@ -138,7 +143,7 @@ std::vector<report::Finding> why_findings(const CapacityFindings& findings);
 report::DataTable why_table(const CapacityFindings& findings);
 report::DataTable smaller_sizes_table(const ThoroughFigures& thorough);
 
-/// "7 instances of shrinking size fit; 5 instances of the fixed size fit"
+/// "7 instances of shrinking size fit; 5 instances of the fixed size fit, limited by N+1"
 std::string capacity_headline(const CapacityFindings& findings);
 
 /// `shaping`: the options that shaped the answer, by their long names.

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What hspace --explain and --thorough add to its answer.
+// What limits a run of hspace, and what --explain and --thorough add to its output.
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <map>
 
 #include "core/contains.hpp"
 #include "core/numbers.hpp"
@@ -13,6 +15,53 @@
 
 namespace ballast::ganeti::cli {
 namespace {
+
+struct LimitName {
+  Rule rule;
+  std::string_view text;  ///< "{}" stands for the storage unit
+  /// The rule rejects the instance even on an empty node, so it is not what fills the cluster up.
+  bool bars_node = false;
+};
+
+constexpr auto kLimitNames = std::to_array<LimitName>({
+    {Rule::MemoryUnallocated, "memory"},
+    {Rule::ForthcomingMemory, "memory"},
+    {Rule::NPlusOne, "memory"},
+    {Rule::SecondaryMemory, "memory"},
+    {Rule::MemoryReserve, "the memory reserve"},
+    {Rule::GlobalNPlusOne, "N+1"},
+    {Rule::CpuRatio, "the vCPU ratio"},
+    {Rule::ForthcomingCpuRatio, "the vCPU ratio"},
+    {Rule::SpindleRatio, "the spindle ratio"},
+    {Rule::ForthcomingSpindleRatio, "the spindle ratio"},
+    {Rule::Spindles, "spindles"},
+    {Rule::ForthcomingSpindles, "spindles"},
+    {Rule::DiskFree, "disk space"},
+    {Rule::ForthcomingDisk, "disk space"},
+    {Rule::DiskLowWater, "--min-disk"},
+    {Rule::ForthcomingDiskLowWater, "--min-disk"},
+    {Rule::NodeReserve, "the disk reserve"},
+    {Rule::UnitFull, "{}"},
+    {Rule::ForthcomingUnitFull, "{}"},
+    {Rule::UnitLowWater, "--min-disk on {}"},
+    {Rule::ForthcomingUnitLowWater, "--min-disk on {}"},
+    {Rule::UnitReserve, "the reserve of {}"},
+    {Rule::UnitMissing, "the number of nodes with {}", true},
+    {Rule::UnitForbidden, "the rule that forbids {}", true},
+    {Rule::NodeExcluded, "the rule that excludes nodes", true},
+    {Rule::PolicyMemory, "the instance policy", true},
+    {Rule::PolicyDiskSize, "the instance policy", true},
+    {Rule::PolicyCpu, "the instance policy", true},
+    {Rule::PolicySpindleUse, "the instance policy", true},
+    {Rule::PolicyDiskCount, "the instance policy", true},
+    {Rule::PolicyTemplate, "the instance policy", true},
+});
+
+/// The rules without a row need a name, a tag or a move, and a simulated instance has none.
+LimitName limit_name(Rule rule) {
+  const auto* found = std::ranges::find(kLimitNames, rule, &LimitName::rule);
+  return found == kLimitNames.end() ? LimitName{rule, name_of(rule)} : *found;
+}
 
 /// Nodes that refuse by one rule, with the one that comes closest.
 struct Barrier {
@@ -150,6 +199,23 @@ std::string instance_size_text(const InstanceSize& size) {
 
 }  // namespace
 
+std::string limit_text(const Cluster& cluster, std::span<const Refusal> refusals) {
+  if (refusals.empty()) return "the number of nodes";
+  struct Votes {
+    std::size_t full_nodes = 0;
+    std::size_t barred_nodes = 0;
+    auto operator<=>(const Votes&) const = default;
+  };
+  std::map<std::string, Votes> votes;
+  for (const Refusal& no : refusals) {
+    const LimitName name = limit_name(no.rule);
+    const std::string unit = no.unit.is_none() ? "" : to_string(cluster[no.unit]);
+    Votes& own = votes[fmt::format(fmt::runtime(name.text), unit)];
+    ++(name.bars_node ? own.barred_nodes : own.full_nodes);
+  }
+  return std::ranges::max_element(votes, {}, [](const auto& entry) { return entry.second; })->first;
+}
+
 std::string thorough_text(const CapacityFindings& findings) {
   const ThoroughFigures& figures = *findings.thorough;
   std::string text = fmt::format(
@@ -203,8 +269,8 @@ std::vector<report::Finding> why_findings(const CapacityFindings& findings) {
 
 report::DataTable why_table(const CapacityFindings& findings) {
   report::DataTable table{"no_more_room",
-                          {"run", "group", "primary", "secondary", "reason", "node", "instance",
-                           "was_so_before", "text"},
+                          {"run", "group", "primary", "secondary", "reason", "rule", "node",
+                           "instance", "was_so_before", "text"},
                           {}};
   for (const CapacityWhy& why : findings.why) {
     for (const FullNode& one : why.nodes) {
@@ -214,8 +280,9 @@ report::DataTable why_table(const CapacityFindings& findings) {
       };
       table.rows.push_back(
           {word_of(why.kind), cluster[cluster[one.primary].group].name, name(one.primary),
-           name(one.secondary), text_of(one.refusal.reason), name(one.refusal.node),
-           one.stuck_instance.empty() ? Value() : Value(one.stuck_instance), one.was_so_before,
+           name(one.secondary), text_of(one.refusal.reason), name_of(one.refusal.rule),
+           name(one.refusal.node), one.stuck_instance.empty() ? Value() : Value(one.stuck_instance),
+           one.was_so_before,
            barrier_text(findings, why, {cluster[one.primary].group, one, {place_of(one)}})});
     }
   }

@@ -364,6 +364,7 @@ Value capacity_summary(const CapacityFindings& findings) {
     const std::string word(word_of(answer.kind));
     summary.set(word + "_instances", answer.run.filled.placed());
     summary.set(word + "_failure_reason", text_of(main_reason(answer.run.failures)));
+    summary.set(word + "_limited_by", answer.limit.empty() ? Value() : Value(answer.limit));
     summary.set(word + "_score", answer.totals.score)
         .set(word + "_memory_efficiency", answer.totals.mem_efficiency())
         .set(word + "_disk_efficiency", answer.totals.disk_efficiency())
@@ -382,7 +383,7 @@ Finding unit_finding(const CapacityFindings& findings, const CapacityAnswer& ans
                      const UnitRefusals& refusals) {
   Finding finding;
   finding.code = "unit-without-room";
-  finding.text = fmt::format("The {} run used up {}.", word_of(answer.kind),
+  finding.text = fmt::format("The {} run found no room in {}.", word_of(answer.kind),
                              units_in_words(findings.cluster, {refusals}));
   finding.subject.set("unit", to_string(findings.cluster[refusals.unit]));
   finding.figures.set("full_nodes", refusals.full).set("nodes_without", refusals.missing);
@@ -440,7 +441,7 @@ struct UnitRow {
   UnitSummary unit;
   std::vector<std::int64_t> free_mib;  ///< after each run
   std::optional<std::size_t> placed;   ///< of the standard size, where its disks can ask for it
-  std::string refusals;
+  std::string limit;
 };
 
 std::vector<UnitRow> capacity_unit_rows(const CapacityFindings& findings) {
@@ -456,7 +457,7 @@ std::vector<UnitRow> capacity_unit_rows(const CapacityFindings& findings) {
     const auto found = std::ranges::find(findings.units, row.unit.unit, &UnitCapacity::unit);
     if (found == findings.units.end()) continue;
     row.placed = found->placed;
-    row.refusals = units_in_words(findings.cluster, found->refusals);
+    row.limit = found->limit;
   }
   return rows;
 }
@@ -472,7 +473,7 @@ DataTable units_table(const CapacityFindings& findings) {
     for (const std::int64_t free : row.free_mib) cells.emplace_back(free * kBytesPerMib);
     cells.emplace_back();
     if (row.placed) cells.back() = Value(*row.placed);
-    cells.emplace_back(row.refusals);
+    cells.emplace_back(row.limit);
     table.rows.push_back(std::move(cells));
   }
   return table;
@@ -499,7 +500,7 @@ std::string unit_capacity_table(const CapacityFindings& findings) {
         std::to_string(row.unit.total_mib), std::to_string(row.unit.free_mib)};
     for (const std::int64_t free : row.free_mib) cells.push_back(std::to_string(free));
     cells.push_back(row.placed ? std::to_string(*row.placed) : "-");
-    cells.push_back(row.refusals.empty() ? "-" : row.refusals);
+    cells.push_back(row.limit.empty() ? "-" : row.limit);
     table.rows.push_back(std::move(cells));
   }
   return "Storage units, and how many instances of the standard size fit in each:\n" +
@@ -513,6 +514,8 @@ std::string capacity_headline(const CapacityFindings& findings) {
     text += fmt::format("{}{} {} fit{}", text.empty() ? "" : "; ", counted(placed, "instance"),
                         answer.kind == RunKind::Tiered ? "of decreasing size" : "of the fixed size",
                         placed == 1 ? "s" : "");
+    if (answer.kind == RunKind::Standard && !answer.limit.empty())
+      text += ", limited by " + answer.limit;
   }
   return text.empty() ? "No run was requested" : text;
 }
