@@ -360,10 +360,6 @@ class CapacityPresentation::Impl {
 
   OrExit<void> tell_results(const CapacityAnswer& answer) {
     if (is_for_machines()) {
-      const bool is_last = answer.kind == RunKind::Standard;
-      if (const std::string complaint = CapacityKeys::inconsistency(answer);
-          is_last && !complaint.empty())
-        return std::unexpected(output_.fail(complaint));
       output_.say(keys_.results(answer));
       return {};
     }

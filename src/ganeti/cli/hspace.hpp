@@ -79,8 +79,6 @@ class CapacityKeys {
   [[nodiscard]] std::string cluster() const;
   [[nodiscard]] std::string size(RunKind kind, const InstanceSize& size) const;
   [[nodiscard]] std::string results(const CapacityAnswer& answer) const;
-  /// The reference's complaint where the new instances do not add up; empty: they do.
-  [[nodiscard]] static std::string inconsistency(const CapacityAnswer& answer);
 
  private:
   [[nodiscard]] std::string tiered_results(const CapacityAnswer& answer) const;

@@ -168,13 +168,6 @@ std::string CapacityKeys::tiered_results(const CapacityAnswer& answer) const {
          share_lines("KM_UNAV_", difference(all, used_of(after)));
 }
 
-std::string CapacityKeys::inconsistency(const CapacityAnswer& answer) {
-  const auto allocated = static_cast<std::int64_t>(answer.run.filled.cluster.instances.size());
-  if (allocated == answer.totals.instances) return "";
-  return fmt::format("Error: internal inconsistency, allocated ({}) != counted ({})\n\n", allocated,
-                     answer.totals.instances);
-}
-
 std::string CapacityKeys::standard_results(const CapacityAnswer& answer) const {
   const FilledCluster& filled = answer.run.filled;
   Lines lines("ALLOC_");

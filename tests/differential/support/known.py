@@ -243,6 +243,7 @@ DIFFERENCES = [
                "htools counts offline nodes instead, and ignores --min-disk", miscount(miscounts.health_counts)),
     Difference("-l is an exact limit of hspace",
                "htools subtracts the instances of earlier sizes several times, and crashes with 0", miscount(miscounts.inexact_limit)),
+    Difference("hspace prints its keys if instances are forthcoming", "htools reports an internal inconsistency", miscount(miscounts.uncounted_forthcoming)),
     Difference("hspace tests new DRBD instances", "htools counts instances that its hail rejects", miscount(miscounts.untested_drbd)),
     Difference("hail moves nothing to an offline or drained secondary", "Ganeti rejects that job", miscount(miscounts.failover_to_closed_node)),
     Difference("hail evacuates in place if new pairs of nodes do not fit",

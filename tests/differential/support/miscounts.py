@@ -270,6 +270,17 @@ def inexact_limit(case, reference, ours, agrees):
     return (standard[0] == standard[1] or not is_comparable) and agrees(unlimited, *ours.pair.run(unlimited))
 
 
+def uncounted_forthcoming(case, reference, ours, agrees):
+    """htools stops before its last keys, because one of its two counts of the instances leaves out the forthcoming ones."""
+    stream = "stdout" if case.merged else "stderr"
+    found = re.search(rb"Error: internal inconsistency, allocated \((\d+)\) != counted \((\d+)\)\n+", getattr(reference, stream))
+    text = snapshot_of(case, ours.pair) if found else None
+    if not text or int(found[1]) - int(found[2]) != sum(row[12] == "Y" for row in rows(text, 2)):
+        return False
+    for_people = without(case, "--machine-readable")
+    return ours.status == 0 and b"HTS_OK=1" in ours.stdout and agrees(for_people, *ours.pair.run(for_people))
+
+
 def with_first(text, count):
     """The cluster that htools had after so many new DRBD instances."""
     nodes, instances = rows(text, 1), rows(text, 2)
