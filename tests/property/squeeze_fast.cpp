@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// hsqueeze's shortcuts change nothing. The evacuation screen takes the steps of the general search,
-// and skipping the plans that are proved to fit gives the result of making every plan.
+// While hsqueeze drains nodes, the evacuation screen takes the steps of the general search.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -19,7 +18,7 @@ using namespace ballast::ganeti;
 
 namespace {
 
-/// Half of the clusters are plain, and the others have what limits or ends the shortcuts.
+/// Half of the clusters are plain, and the others have what limits or ends the screen.
 test::RandomCluster shared_cluster(Random& rnd) {
   const bool is_plain = rnd.chance(50);
   const auto has = [&](unsigned percent) { return !is_plain && rnd.chance(percent); };
@@ -67,8 +66,8 @@ bool have_same_steps(const std::vector<BalanceStep>& a, const std::vector<Balanc
   });
 }
 
-/// A migration tag that all nodes share forbids no move, but neither shortcut applies with it.
-Cluster without_shortcuts(Cluster cluster) {
+/// A migration tag that all nodes share forbids no move, but the screen does not apply with it.
+Cluster without_screen(Cluster cluster) {
   const TagId tag(cluster.symbols.size());
   cluster.symbols.emplace_back("~same");
   for (Node& node : cluster.nodes) node.migration_tags = node.receivable_tags = {tag};
@@ -96,7 +95,7 @@ std::string difference_in(const Snapshot& snapshot, std::int64_t factor, std::si
   }
   squeezed += plan.to_power_off.size();
   const SqueezePlan slow =
-      plan_squeeze(without_shortcuts(snapshot.cluster), snapshot.state, resources);
+      plan_squeeze(without_screen(snapshot.cluster), snapshot.state, resources);
   return slow.to_power_off == plan.to_power_off && have_same_steps(slow.steps, plan.steps)
              ? ""
              : "another plan";

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -16,13 +17,14 @@
 namespace ballast::ganeti {
 
 // Each node group is planned alone. If one of its nodes lacks the minimal free capacity, standby
-// nodes of the group are powered on. Otherwise its nodes are powered off one by one, as long as the
-// greedy search empties them and the group keeps its free capacity and its takeovers.
+// nodes of the group are powered on. Otherwise its nodes are powered off one by one, as long as
+// hbal's searches drain them and the group keeps its free capacity and the goals of hbal --repair.
+// No instance moves in a group that has no node to switch.
 
 struct SqueezeOptions {
   /// In standard instances for each node. Below it, nodes are powered on.
   double minimal_resources = 2;
-  /// What must be left after nodes are powered off. 0 also gives up the reserve for a failover.
+  /// What must be left after nodes are powered off. 0 also gives up the goal of the takeovers.
   double target_resources = 2;
 };
 
@@ -31,8 +33,7 @@ struct SqueezeObstacle {
   enum class Kind : std::uint8_t {
     Full,      ///< `node` does not take the reference instance
     Stranded,  ///< `instance` would be left on `node`, which is offline
-    Takeover,  ///< a failure of `node` would leave more instances down
-    NPlusOne,  ///< `node` would fail N+1
+    Goal,      ///< `violation` would be new or worse
     Downtime,  ///< `instance` cannot migrate live
     Reserved,  ///< the forthcoming `instance` has a place on the node
     LastNode,
@@ -41,13 +42,16 @@ struct SqueezeObstacle {
   NodeId node{};
   InstanceId instance{};
   Refusal refusal{};
+  std::string violation{};
 };
 
 /// Of one node group.
 struct Expansion {
   SqueezeObstacle cause;
   std::vector<NodeId> nodes{};                ///< to power on
-  std::optional<SqueezeObstacle> shortage{};  ///< set if all standby nodes are not enough
+  std::optional<SqueezeObstacle> shortage{};  ///< what the plan leaves
+  bool needs_only_balance =
+      false;  ///< A rebalance would end that shortage; the plan leaves it to hbal.
   std::optional<double> enough_for{};  ///< the largest --minimal-resources without that shortage
 };
 
@@ -65,10 +69,10 @@ struct SqueezePlan {
   bool reference_would_die = false;  ///< a mirrored instance without a secondary got in the way
 
   [[nodiscard]] bool is_idle() const { return expansions.empty() && to_power_off.empty(); }
-  /// Whether some group lacks capacity even with all of its standby nodes.
+  /// Whether some group lacks capacity even with all of its standby nodes and a rebalance.
   [[nodiscard]] bool has_shortage() const {
-    return std::ranges::any_of(expansions,
-                               [](const Expansion& one) { return one.shortage.has_value(); });
+    return std::ranges::any_of(
+        expansions, [](const Expansion& one) { return one.shortage && !one.needs_only_balance; });
   }
 };
 

@@ -34,10 +34,8 @@ std::string obstacle_text(const Cluster& cluster, const State& state,
                          refusal_text(cluster, state, Instance{}, obstacle.refusal));
     case Stranded:
       return fmt::format("no online node could take {} from {}", instance, node);
-    case Takeover:
-      return fmt::format("a failure of {} would leave instances with nowhere to run", node);
-    case NPlusOne:
-      return node + " would fail N+1";
+    case Goal:
+      return "the plan would cause this problem: " + obstacle.violation;
     case Downtime:
       return fmt::format(
           "{} would be {}; it cannot migrate live", instance,
@@ -149,6 +147,8 @@ plan::Blocked shortage_block(const SqueezePlan& found, const Expansion& expansio
   blocked.text = (expansion.nodes.empty() ? "" : "even with all standby nodes powered on, ") +
                  obstacle_text(found.cluster, found.state, *expansion.shortage);
   blocked.subject = {"node", found.cluster[expansion.shortage->node].name, ""};
+  if (expansion.needs_only_balance)
+    blocked.remedies.push_back({"rebalance the node group with hbal", {}, {}});
   if (expansion.enough_for) {
     blocked.remedies.push_back(
         {fmt::format("lower the requirement: the nodes are enough for --minimal-resources={:.2f}",

@@ -537,8 +537,10 @@ Violations failed_takeovers(const Cluster& cluster, const State& state, const Pa
   const Takeovers takeovers(cluster, state, part.nodes);
   return mapped(beyond_n_plus_one(takeovers.stranded(), state), [&](const auto& entry) {
     const auto names = mapped(entry.second, [&](InstanceId id) { return cluster[id].alias; });
-    return Violation{entry.first, fmt::format("if {} fails, no node can take over {}",
-                                              cluster[entry.first].alias, listed(names, 3))};
+    return Violation{entry.first,
+                     fmt::format("if {} fails, no node can take over {}",
+                                 cluster[entry.first].alias, listed(names, 3)),
+                     static_cast<double>(names.size())};
   });
 }
 
@@ -579,7 +581,12 @@ Violations full_units(const Cluster& cluster, const State& state, const Part& pa
   for (const NodeId node : part.nodes) {
     for_each_full_unit(cluster, node, state[node], [&](const Fullness& full) {
       if (!full.is_shared || !contains(found, full.unit, &Violation::unit))
-        found.push_back({node, fullness_text(cluster, node, full), full.share, full.unit});
+        found.push_back({node,
+                         fullness_text(cluster, node, full),
+                         full.share,
+                         full.unit,
+                         {},
+                         full.is_shared ? "shared" : ""});
     });
   }
   return found;
@@ -592,6 +599,17 @@ bool meets_goals(const Cluster& cluster, const State& state, const Part& part) {
       kGoals, [&](const GoalRow& goal) { return goal.violations(cluster, state, part).empty(); });
 }
 
+std::function<bool(const Violation&)> worse_than(const Violations& before,
+                                                 const Violations& after) {
+  const auto key = [](const Violation& one) {
+    return std::tuple(one.identity.empty() ? one.node : NodeId(), one.unit, one.identity);
+  };
+  std::map<std::tuple<NodeId, StorageKeyId, std::string>, double> growth;
+  for (const Violation& one : after) growth[key(one)] += one.amount;
+  for (const Violation& one : before) growth[key(one)] -= one.amount;
+  return [key, growth](const Violation& one) { return growth.at(key(one)) > 1e-9; };
+}
+
 void warn_of_unmet_goals(const Cluster& cluster, const State& start, const Cluster& end_cluster,
                          const State& end, const Part& part, plan::Plan& plan) {
   for (const GoalRow& goal : kGoals) {
@@ -599,20 +617,13 @@ void warn_of_unmet_goals(const Cluster& cluster, const State& start, const Clust
     std::erase_if(plan.warnings, [&](const auto& old) { return old.code == goal.warning; });
     const Violations left = goal.violations(end_cluster, end, part);
     if (left.empty()) continue;
-    const auto key = [](const Violation& one) {
-      return std::tuple(one.identity.empty() ? one.node : NodeId(), one.unit, one.identity);
-    };
-    std::map<std::tuple<NodeId, StorageKeyId, std::string>, double> growth;
-    for (const Violation& one : left) growth[key(one)] += one.amount;
-    for (const Violation& one : goal.violations(cluster, start, part))
-      growth[key(one)] -= one.amount;
+    const auto is_worse = worse_than(goal.violations(cluster, start, part), left);
     for (const Violation& one : left) {
       // The verdict blames the plan for a warning that names steps.
-      const bool is_worse = growth[key(one)] > 1e-9;
       plan.warnings.push_back({std::string(goal.warning),
                                plan::Severity::Warning,
                                one.text,
-                               is_worse ? steps_onto(plan, cluster, one) : std::vector<int>(),
+                               is_worse(one) ? steps_onto(plan, cluster, one) : std::vector<int>(),
                                {}});
     }
   }

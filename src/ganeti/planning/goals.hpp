@@ -50,6 +50,10 @@ std::span<const GoalRow> goal_table();
 /// Placement rules with a penalty are preferences, and do not count.
 bool meets_goals(const Cluster& cluster, const State& state, const Part& part);
 
+/// Tells which violations of `after` are new, or larger than in `before`. Both are of one goal.
+std::function<bool(const Violation&)> worse_than(const std::vector<Violation>& before,
+                                                 const std::vector<Violation>& after);
+
 /// Replaces the plan's warnings about the goals that are not followed from step to step.
 void warn_of_unmet_goals(const Cluster& cluster, const State& start, const Cluster& end_cluster,
                          const State& end, const Part& part, plan::Plan& plan);
