@@ -89,7 +89,6 @@ RebootOptions options_of(const HrollerSettings& settings, GroupId group, NodeId 
   options.ignore_non_redundant = settings.tool.ignore_non_redundant;
   options.skip_non_redundant = settings.tool.skip_non_redundant;
   options.full_evacuation = settings.tool.full_evacuation;
-  options.shared_is_movable = settings.tool.shared_is_movable;
   options.node_tags = settings.tool.node_tags;
   options.only_group = group;
   options.master = master;
@@ -120,8 +119,8 @@ std::string hint_of(RebootFailure failure, const std::string& stuck) {
       return "No online node is selected. Check --node-tags, -G, -O and --skip-non-redundant.";
     case RebootFailure::NonRedundant:
       return cause +
-             "--skip-non-redundant leaves their nodes out, and --ignore-non-redundant shuts the "
-             "instances down.";
+             "--ignore-non-redundant shuts the instances down. --skip-non-redundant leaves out the "
+             "nodes that have plain or file instances.";
     case RebootFailure::Migration:
       return cause + "hcheck --doctor shows which nodes cannot be evacuated.";
     case RebootFailure::Secondaries:

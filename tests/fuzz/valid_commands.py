@@ -25,7 +25,7 @@ QUESTIONS = {
              "--make-room memory=8g,disk=20g", "--search=0.1 --max-per-node 50g"],
     "hcheck": ["--doctor", "-O NODE --doctor", "--what-if node=NODE", "--what-if each", "--what-if most", "--what-if leave=2"],
     "hspace": ["-l 30 --explain", "-l 30 --thorough", "-l 30 --no-worse --explain --disk-template plain", "-l 30 --disk-template drbd --explain"],
-    "hroller": ["--force", "--force --full-evacuation", "--force --offline-maintenance", "--force --shared-movable --ignore-non-redundant"],
+    "hroller": ["--force", "--force --full-evacuation", "--force --offline-maintenance", "--force --ignore-non-redundant"],
     "hsqueeze": ["", "--minimal-resources 3 --target-resources 4"],
     "hinfo": ["-p --print-instances -v"],
 }

@@ -5,6 +5,7 @@
 The clusters have DRBD, plain and shared storage, and up to three node groups. The models in tests/model judge the results.
 """
 import argparse
+import collections
 import itertools
 import json
 import pathlib
@@ -22,6 +23,7 @@ import ganeti_rules
 import ganeti_scripts
 import harness
 import maintenance
+import mixed_sites
 import takeovers
 from fake_master import FakeMaster
 from master_test import MasterTest
@@ -34,6 +36,11 @@ def clusters(name, **shape):
     for number in range(harness.OPTIONS.count):
         rng = random.Random(f"{name} {harness.OPTIONS.seed} {number}")
         yield number, takeovers.healthy_cluster(rng, groups=rng.randint(1, 3), **shape)
+
+
+def sites(name, load):
+    for number in range(harness.OPTIONS.count):
+        yield number, mixed_sites.mixed_site(random.Random(f"{name} {harness.OPTIONS.seed} {number}"), load)
 
 
 def snapshot(nodes, instances):
@@ -109,6 +116,31 @@ class Squeezing(MasterTest):
                 held_back += "ends a takeover" in maintenance.squeeze_faults(text, bare)
         self.assertGreater(powered_off, harness.OPTIONS.count / 2)
         self.assertGreater(held_back, harness.OPTIONS.count / 4, "--target-resources=0 must give the reserve up")
+
+    def test_mixed_sites_keep_the_goals_of_a_repair(self):
+        switched = collections.Counter()
+        for number, text in sites("goals", (0.05, 0.6)):
+            for words in ([], ["--minimal-resources=0.5", "--target-resources=8"], ["--minimal-resources=16"]):
+                with self.subTest(number, words=words):
+                    listed, plan = squeeze_of(text, *words), plan_of("hsqueeze", text, *words)
+                    self.assertEqual(maintenance.squeeze_faults(text, listed), set(), text)
+                    self.assertIsNone(ganeti_rules.replay(text, plan), text)
+                    switched.update(on=len(listed.on), off=len(listed.off))
+        self.assertGreater(switched["off"], harness.OPTIONS.count)
+        self.assertGreater(switched["on"], harness.OPTIONS.count / 4)
+
+    def test_the_run_after_a_power_on_fills_the_node(self):
+        text = snapshot([("n1", 16, "a", "M"), ("n2", 16, "a", "S")], [("web1", 7, "rbd", "n1"), ("web2", 8, "rbd", "n1")]).replace("|Y|a|", "|N|a|")
+        self.assertEqual(len(squeeze_of(text).jobs), 1)
+        plan = plan_of("hsqueeze", text.replace("htools:standby:auto", ""))
+        self.assertEqual((plan["steps"], [one["code"] for one in plan["blocked"]]), ([], ["NOT_ENOUGH_CAPACITY"]))
+        self.assertIn("hbal", plan["blocked"][0]["remedies"][0]["text"])
+
+    def test_a_node_below_the_target_is_relieved(self):
+        text = snapshot([(f"n{i}", 32, "a", "N" if i else "M") for i in range(5)], [(f"vm{i}", 4, "rbd", "n0") for i in range(7)])
+        listed = squeeze_of(text, "--target-resources=12")
+        self.assertEqual(len(listed.off), 3)
+        self.assertEqual(len(listed.jobs), len({name for name, _ in listed.jobs}), "each instance moves once")
 
     def test_each_group_is_planned_alone(self):
         for number, text in itertools.islice(clusters("groups", **LIGHT), harness.OPTIONS.count // 2):
@@ -196,7 +228,7 @@ class Rebooting(unittest.TestCase):
             cluster = takeovers.Cluster(text)
             # Leaving out a node in the middle makes htools move its instances too.
             tagged = re.sub(r"^(node\d[^1]\|.*\|12\|)", r"\1old", text, flags=re.MULTILINE)
-            for words in ([], ["--node-tags=old"], ["--full-evacuation"], ["--ignore-non-redundant", "--shared-movable"]):
+            for words in ([], ["--node-tags=old"], ["--full-evacuation"], ["--ignore-non-redundant"]):
                 with self.subTest(number, words=words):
                     done = harness.run("hroller", "-t", "-", *words, input=tagged, status=(0, 1))
                     if done.returncode:  # A healthy cluster need not have the capacity for its plain instances.
@@ -207,6 +239,29 @@ class Rebooting(unittest.TestCase):
                     self.assertEqual(maintenance.reboot_faults(tagged, listed, migrates=not plan["blocked"]), set(), tagged)
                     planned += 1
         self.assertGreater(planned, 2 * harness.OPTIONS.count)
+
+    def test_mixed_sites_stop_only_what_cannot_migrate(self):
+        pinned = 0
+        for number, text in sites("stops", (0.2, 0.9)):
+            site = maintenance.Site(text)
+            gpus = {name for name, one in site.instances.items() if one.runs and "gpu:" in site.instance_rows[name][9]}
+            for words in ([], ["--ignore-non-redundant"], ["--ignore-non-redundant", "--full-evacuation"], ["--skip-non-redundant"]):
+                with self.subTest(number, words=words):
+                    done = harness.run("hroller", "-t", "-", *words, input=text, status=(0, 1))
+                    if done.returncode:
+                        self.assertNotEqual(words, ["--ignore-non-redundant"], "this option always gives a plan")
+                        self.assertRegex(done.stderr, "^Error: (Not enough capacity|Failed to migrate|Cannot create node graph)")
+                        self.assertFalse(any(f"can take {name} " in done.stderr for name in gpus), done.stderr)
+                        continue
+                    plan = plan_of("hroller", text, *words)
+                    self.assertIsNone(ganeti_rules.replay(text, plan), text)
+                    self.assertEqual(maintenance.needless_stops(text, plan), [], text)
+                    self.assertFalse(gpus & {one["subject"]["name"] for one in plan["blocked"]}, text)
+                    for name in gpus & set(subjects(plan, "stop")):
+                        is_asked_for = site.instances[name].template == "plain" and "--ignore-non-redundant" in words
+                        self.assertTrue(is_asked_for or f"Warning: {name} is stopped while" in done.stderr, text)
+                        pinned += 1
+        self.assertGreater(pinned, harness.OPTIONS.count / 4)
 
     def test_packing_beside_the_reserve(self):
         """First fit puts `small` on n3, and then only the memory of `db` is left for `large`."""

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """An independent model of what the results of hsqueeze and hroller do to a cluster. It reads their output in the format of htools."""
+import collections
 import dataclasses
 import functools
 import re
@@ -63,9 +64,66 @@ def left_down(cluster, failed):
     return count + least_left(tuple(one.needs for one in leaving if one.template in SHARED | {"diskless"}), tuple(rooms))
 
 
+class Site(Cluster):
+    """A cluster with its tags and ratios, by ballast-text(5), ballast-rules(5) and the goals in hbal(1)."""
+
+    def __init__(self, text):
+        super().__init__(text)
+        groups, nodes, instances, self.cluster_tags, policies = sections(text)[:5]
+        self.node_rows, self.instance_rows = ({line.split("|")[0]: (line + "|" * 16).split("|") for line in block} for block in (nodes, instances))
+        ratios = {row[0]: float(row[4]) for row in (line.split("|") for line in policies)}
+        self.vcpu_ratio = {uuid: ratios.get(name, ratios.get(uuid, ratios.get("", 4.0))) for name, uuid, *_ in (line.split("|") for line in groups)}
+
+    def chosen(self, tags, marker):
+        """Those of the comma-separated tags whose prefix the cluster tag with this marker names."""
+        prefixes = tuple(tag.removeprefix(marker) + ":" for tag in self.cluster_tags if tag.startswith(marker))
+        return {tag for tag in tags.split(",") if tag.startswith(prefixes)}
+
+    def racks(self, node):
+        return self.chosen(self.node_rows[node][10], "htools:nlocation:") if node else set()
+
+    def allows(self, name, node):
+        """Whether the pins of the instance let it use the node."""
+        return self.chosen(self.instance_rows[name][9], "ballast:pin:") <= self.chosen(self.node_rows[node][10], "ballast:pin:")
+
+    def fellows(self, name, rule):
+        """The other instances that share a tag ballast:RULE:... with this one."""
+        tags = {tag for tag in self.instance_rows[name][9].split(",") if tag.startswith(f"ballast:{rule}:")}
+        return [one for one in self.instances.values() if one.name != name and tags & set(self.instance_rows[one.name][9].split(","))]
+
+    def violations(self):
+        """The size of each violation of a goal of hbal --repair, apart from N+1 and the takeovers. Each key starts with its kind."""
+        found, services, vcpus = collections.Counter(), collections.defaultdict(list), collections.Counter()
+        for name, one in self.instances.items():
+            vcpus[one.primary] += int(self.instance_rows[name][3]) * (one.status != "ADMIN_offline" and not one.is_forthcoming)
+            for tag in self.chosen(self.instance_rows[name][9], "htools:iextags:"):
+                services[self.group[one.primary], tag].append(one.primary)
+            found["breaks a pin", name] = sum(not self.allows(name, node) for node in (one.primary, one.secondary) if node)
+            found["joins instances that stay apart", name] = sum(other.primary == one.primary for other in self.fellows(name, "apart"))
+            found["parts instances that stay together", name] = sum(other.primary != one.primary for other in self.fellows(name, "together"))
+            found["causes a location conflict", name] = sum(self.choices(self.group[one.primary], rack) > 1
+                                                            for rack in self.racks(one.primary) & self.racks(one.secondary))
+        for (group, tag), hosts in services.items():
+            for node in set(hosts) & set(self.online()):
+                found["causes an exclusion conflict", node, tag] = hosts.count(node) - 1
+            for rack, count in collections.Counter(rack for node in set(hosts) for rack in self.racks(node)).items():
+                found["causes a location conflict", group, tag, rack] = count - -(-len(hosts) // self.choices(group, rack))
+        for node in self.online():
+            row = self.node_rows[node]
+            found["exceeds the vCPU ratio", node] = vcpus[node] + int(row[13] or 1) - float(row[6]) * self.vcpu_ratio[self.group[node]]
+        return +found
+
+    def choices(self, group, rack):
+        """How many locations of this kind the group has. The nodes without one are one more."""
+        kind = rack.rpartition(":")[0]
+        return len({tag for node in self.nodes if self.group[node] == group
+                    for tag in [tag for tag in self.racks(node) if tag.rpartition(":")[0] == kind] or [None]})
+
+
 def squeeze_faults(text, plan, keeps_reserve=True):
     """The set of the kinds of harm that the plan does."""
-    start, cluster, faults = Cluster(text), Cluster(text), set()
+    start, cluster, faults = Site(text), Site(text), set()
+
     def protection(now):
         return {(node, "ends a takeover") for node in now.takeovers()} | {(node, "breaks N+1") for node in now.online() if not now.shortfall(node)}
 
@@ -103,7 +161,13 @@ def squeeze_faults(text, plan, keeps_reserve=True):
         before, after = (sum(left_down(now, node) for node in now.online() if now.group[node] == group) for now in (start, cluster))
         if after > before:
             faults.add("leaves more instances down after a failure")
-    return faults
+
+    # An earlier run can have powered a node on, without knowing its size.
+    fresh = [node for node in start.online() if "htools:standby:" in start.node_rows[node][10] and not start.held_by(start.nodes[node])]
+    switched = {cluster.group[node] for node in plan.on + plan.off + fresh}
+    if any(start.group[start.instances[name].primary] not in switched for name, _ in plan.jobs):
+        faults.add("moves instances in a group where it switches no node")
+    return faults | {kind for kind, *_ in cluster.violations() - start.violations()}
 
 
 def read_reboots(listing):
@@ -118,7 +182,7 @@ def read_reboots(listing):
     return groups
 
 
-class Reboot(Cluster):
+class Reboot(Site):
     """The cluster while one group reboots."""
 
     def __init__(self, text, nodes):
@@ -153,6 +217,25 @@ class Reboot(Cluster):
             if room is None or (total < room.memory[one.secondary] and room.can_run(room.instances[one.name], one.secondary)):
                 wanted[one.secondary] = total
         return wanted
+
+
+def needless_stops(text, plan):
+    """The instances that a JSON plan stops, although they could migrate if their node rebooted alone."""
+    needless = []
+    for stop in (step for step in plan["steps"] if step["action"] == "stop"):
+        cluster = Reboot(text, [])
+        one = cluster.instances[stop["subject"]["name"]]
+        for step in plan["steps"]:
+            is_same_reboot = step["ganeti"]["reboot_group"] == stop["ganeti"]["reboot_group"] and step["reason"]["code"] == "EMPTY_NODE"
+            if is_same_reboot and step["from"]["primary"] == one.primary:
+                cluster.put(step["subject"]["name"], step["to"]["primary"], step["to"].get("secondary"))
+        moving = [one, *(other for other in cluster.fellows(one.name, "together") if other.primary == one.primary)]
+        targets = [one.secondary] if one.template in MIRRORED else [
+            node for node in cluster.nodes if one.template in SHARED and node != one.primary and cluster.group[node] == cluster.group[one.primary]]
+        if any(cluster.can_run(one, node) and cluster.allows(one.name, node) and cluster.memory[node] > sum(other.needs for other in moving)
+               and all(other.primary != node for other in cluster.fellows(one.name, "apart")) for node in targets):
+            needless.append(one.name)
+    return needless
 
 
 def reboot_faults(text, groups, migrates=True):

@@ -155,7 +155,6 @@ std::optional<Streamed> reboots(const Snapshot& snapshot, Random& rnd) {
   options.ignore_non_redundant = rnd.chance(30);
   options.skip_non_redundant = rnd.chance(20);
   options.full_evacuation = rnd.chance(30);
-  options.shared_is_movable = rnd.chance(30);
   const RebootPlan found = plan_reboots(snapshot.cluster, snapshot.state, options);
   if (found.failure) return std::nullopt;
   return Streamed{reboot_plan(snapshot.cluster, snapshot.state, whole_part(snapshot.cluster), found,

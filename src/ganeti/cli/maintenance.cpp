@@ -121,15 +121,15 @@ OptionTable hroller_table(HrollerSettings& s) {
       {"full-evacuation", "hroller:14", common(kTaskHeading), InPlan::Recorded,
        field::flag(own.full_evacuation), "also move DRBD secondaries away"},
       {"skip-non-redundant", "hroller:15", common(kTaskHeading), InPlan::Recorded,
-       field::flag(own.skip_non_redundant), "skip nodes that have a non-redundant instance"},
+       field::flag(own.skip_non_redundant), "skip nodes that have a plain or file instance"},
       {"ignore-non-redundant", "hroller:16", common(kTaskHeading), InPlan::Recorded,
-       field::flag(own.ignore_non_redundant), "shut down non-redundant instances instead of moving them"},
+       field::flag(own.ignore_non_redundant), "shut down plain and file instances instead of moving them"},
       {"f,force", "hroller:17", kTaskHeading, InPlan::No,
        field::flag(own.force), "continue despite warnings"},
       {"one-step-only", "hroller:18", kLimitHeading, InPlan::Recorded,
        field::flag(own.one_step_only), "print the first step only"},
-      {"shared-movable", "hroller", kTaskHeading, InPlan::Recorded,
-       field::flag(own.shared_is_movable), "instances on shared storage count as movable, not as non-redundant"},
+      {"shared-movable", "hroller", kTaskHeading, InPlan::No,
+       field::action([] {}), "no effect: instances on shared storage always migrate"},
   };
 }
 

@@ -42,7 +42,6 @@ struct HrollerSettings : Settings {
     bool ignore_non_redundant = false;
     bool force = false;
     bool one_step_only = false;
-    bool shared_is_movable = false;  ///< what runs on shared storage leaves no node unready
   } tool;
 };
 

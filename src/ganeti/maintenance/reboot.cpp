@@ -21,9 +21,8 @@
 namespace ballast::ganeti {
 namespace {
 
-/// Its disks can be reached from every node of the group.
-bool is_on_shared_storage(DiskTemplate disk_template) {
-  return mirroring_of(disk_template) == Mirroring::External;
+bool is_non_redundant(const Instance& instance) {
+  return mirroring_of(instance.disk_template) == Mirroring::None;
 }
 
 struct SceneGroup {
@@ -35,12 +34,14 @@ struct SceneGroup {
 class Planner {
  public:
   Planner(const Cluster& cluster, const State& state, const RebootOptions& options,
-          const std::vector<bool>& eligible)
+          const std::vector<bool>& eligible, const RebootPins& pins)
       : cluster_(cluster),
         eligible_(eligible),
+        pins_(pins),
         initial_(cluster, state),
         leaves_mirrored_(!options.offline_maintenance),
         is_full_(options.full_evacuation),
+        stops_instances_(options.ignore_non_redundant),
         targets_(target_nodes(cluster, whole_part(cluster))) {}
 
   [[nodiscard]] const RebootScene& initial() const { return initial_; }
@@ -51,19 +52,17 @@ class Planner {
   }
 
   /// Splits each class into groups that can be emptied of instances without a mirror.
-  /// `shared_only`: of those on shared storage alone.
   [[nodiscard]] std::optional<std::vector<SceneGroup>> clear_non_redundant(
-      const ColourClasses& classes, bool shared_only, std::vector<InstanceLeft>& stuck) const {
+      const ColourClasses& classes, std::vector<InstanceLeft>& stuck) const {
     std::vector<SceneGroup> groups;
     const auto instances = [&](const RebootScene& scene, NodeId node) {
       std::vector<InstanceId> found;
-      std::ranges::copy_if(scene.state(node).primaries, std::back_inserter(found),
-                           [&](InstanceId i) {
-                             if (!eligible_[node.index()] && initial_.placement(i).primary == node)
-                               return false;
-                             const DiskTemplate kind = cluster_[i].disk_template;
-                             return shared_only ? is_on_shared_storage(kind) : !has_secondary(kind);
-                           });
+      std::ranges::copy_if(
+          scene.state(node).primaries, std::back_inserter(found), [&](InstanceId i) {
+            if (!eligible_[node.index()] && initial_.placement(i).primary == node) return false;
+            return !has_secondary(cluster_[i].disk_template) && !pins_.primaries.contains(i) &&
+                   !(stops_instances_ && is_non_redundant(cluster_[i]));
+          });
       return sets_of(found, scene);
     };
     const auto relocate = [&](RebootScene& scene, const MovingSet& set, std::vector<NodeId> targets,
@@ -98,8 +97,10 @@ class Planner {
                                                      std::vector<InstanceLeft>& stuck) const {
     std::vector<InstanceId> mirrored;
     for (const NodeId node : rebooting(group)) {
-      std::ranges::copy_if(group.scene.state(node).primaries, std::back_inserter(mirrored),
-                           [&](InstanceId i) { return has_secondary(cluster_[i].disk_template); });
+      std::ranges::copy_if(
+          group.scene.state(node).primaries, std::back_inserter(mirrored), [&](InstanceId i) {
+            return has_secondary(cluster_[i].disk_template) && !pins_.primaries.contains(i);
+          });
     }
     for (const InstanceId i : mirrored) {
       if (group.scene.placement(i).secondary.is_none()) return RebootFailure::ReferenceWouldDie;
@@ -121,6 +122,7 @@ class Planner {
     const auto instances = [&](const RebootScene& scene, NodeId node) {
       std::vector<MovingSet> single;
       for (const InstanceId i : scene.state(node).secondaries) {
+        if (pins_.secondaries.contains(i)) continue;
         if (eligible_[node.index()] || initial_.placement(i).secondary != node)
           single.push_back({{i}, {i}});
       }
@@ -208,7 +210,7 @@ class Planner {
       const bool migrates =
           is_full_ ? instance.uses_memory() : leaves_mirrored_ && instance.is_running();
       if (!migrates || !has_secondary(instance.disk_template) || to.is_none() ||
-          check_migration(cluster_, node, to))
+          pins_.primaries.contains(i) || check_migration(cluster_, node, to))
         continue;
       if (needs[to] + instance.memory_mib <= initial_.spare_mib(to))
         needs[to] += instance.memory_mib;
@@ -284,12 +286,12 @@ class Planner {
     if (!pass.cleared.nodes.empty()) return pass;
 
     pass = clear(list, initial_, task, Reserving::Never);
-    if (pass.cleared.nodes.empty()) return pass;
-    // Only the reserve is in the way. If no packing respects it, the node still reboots alone, and
-    // plan_trips() stops the instances that find no place beside the mirrored ones.
-    const NodeId node = pass.cleared.nodes.front();
+    const bool only_lacks_reserve = !pass.cleared.nodes.empty();
+    const NodeId node = only_lacks_reserve ? pass.cleared.nodes.front() : list.front();
     if (auto packed = clear_by_backtracking(node, task)) return {{{node}, std::move(*packed)}};
-    return clear({node}, initial_, task, Reserving::Never);
+    // The node still reboots alone, and plan_trips() stops the instances that find no place.
+    if (only_lacks_reserve) return clear({node}, initial_, task, Reserving::Never);
+    return stops_instances_ ? Pass{{{node}, initial_}} : pass;
   }
 
   /// Tries the packings of one node's instances, the largest instance first.
@@ -340,9 +342,11 @@ class Planner {
 
   const Cluster& cluster_;
   const std::vector<bool>& eligible_;
+  const RebootPins& pins_;
   RebootScene initial_;
   bool leaves_mirrored_;  ///< they fail over when their node is emptied
   bool is_full_;          ///< the secondaries leave too
+  bool stops_instances_;  ///< non-redundant ones, and those that fit nowhere
   std::vector<NodeId> targets_;
 };
 
@@ -355,10 +359,8 @@ std::vector<bool> eligible_nodes(const Cluster& cluster, const State& state,
   std::vector<bool> eligible(cluster.nodes.size());
   for (const NodeId id : node_ids(cluster)) {
     const Node& node = cluster[id];
-    const bool has_non_redundant = std::ranges::any_of(state[id].primaries, [&](InstanceId i) {
-      const DiskTemplate kind = cluster[i].disk_template;
-      return !has_secondary(kind) && !(options.shared_is_movable && is_on_shared_storage(kind));
-    });
+    const bool has_non_redundant = std::ranges::any_of(
+        state[id].primaries, [&](InstanceId i) { return is_non_redundant(cluster[i]); });
     eligible[id.index()] = !node.is_offline && !(options.skip_non_redundant && has_non_redundant) &&
                            (!options.node_tags || has_any_tag(node, *options.node_tags)) &&
                            (options.only_group.is_none() || options.only_group == node.group);
@@ -416,17 +418,6 @@ std::optional<RebootFailure> evacuate_fully(const Planner& planner, std::vector<
   return std::nullopt;
 }
 
-std::optional<std::vector<SceneGroup>> first_groups(const Planner& planner,
-                                                    const ColourClasses& classes,
-                                                    const RebootOptions& options,
-                                                    std::vector<InstanceLeft>& stuck) {
-  const bool moves_some = !options.ignore_non_redundant || options.shared_is_movable;
-  if (moves_some) return planner.clear_non_redundant(classes, options.ignore_non_redundant, stuck);
-  std::vector<SceneGroup> groups;
-  for (const auto& colour_class : classes) groups.push_back({colour_class, planner.initial()});
-  return groups;
-}
-
 }  // namespace
 
 RebootPlan plan_reboots(const Cluster& cluster, const State& state, const RebootOptions& options) {
@@ -439,8 +430,9 @@ RebootPlan plan_reboots(const Cluster& cluster, const State& state, const Reboot
   plan.graph = reboot_graph(cluster, state, eligible, options.offline_maintenance);
   plan.colourings = colour(plan.graph);
 
-  const Planner planner(cluster, state, options, eligible);
-  auto groups = first_groups(planner, fewest_colours(plan.colourings), options, plan.stuck);
+  const RebootPins pins = find_pins(cluster, state, options);
+  const Planner planner(cluster, state, options, eligible, pins);
+  auto groups = planner.clear_non_redundant(fewest_colours(plan.colourings), plan.stuck);
   if (!groups) {
     plan.failure = RebootFailure::NonRedundant;
     return plan;
@@ -455,7 +447,9 @@ RebootPlan plan_reboots(const Cluster& cluster, const State& state, const Reboot
   }
   auto drafts = mapped(*groups, [&](const SceneGroup& group) { return draft_of(planner, group); });
   groups.reset();  // Each scene is a copy of the whole state.
-  plan.groups = plan_trips(cluster, state, ordered(std::move(drafts), options.master), options);
+  const TripTask trips{cluster, options, pins};
+  drafts = split_to_spare_stops(trips, state, std::move(drafts));
+  plan.groups = plan_trips(trips, state, ordered(std::move(drafts), options.master));
   return plan;
 }
 

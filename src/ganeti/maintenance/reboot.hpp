@@ -47,14 +47,13 @@ std::array<Colouring, 3> colour(const RebootGraph& graph);
 
 // Groups of nodes that can be rebooted together, with the moves that empty them first.
 
+/// Non-redundant instances are those with local disks and no mirror. Unlike in htools, an instance
+/// on shared storage is never one of them.
 struct RebootOptions {
   bool offline_maintenance = false;
   bool ignore_non_redundant = false;
   bool skip_non_redundant = false;
   bool full_evacuation = false;
-  /// Instances on shared storage are no "non-redundant" ones: they move, whatever the two options
-  /// above say of those that have no copy anywhere.
-  bool shared_is_movable = false;
   std::optional<std::vector<std::string>> node_tags;  ///< only nodes with one of these
   GroupId only_group;                                 ///< none: all groups
   NodeId master;                                      ///< none: no master
@@ -69,6 +68,8 @@ struct Departure {
   /// Why it must be stopped or, if it is not, why its secondary stays on the node. None if all goes
   /// as the options ask.
   std::optional<plan::Blocked> obstacle{};
+  /// The obstacle is a placement rule. No free capacity would help, so it does not block the plan.
+  bool is_pinned = false;
 };
 
 /// Every output format is made from these. Each move is legal by the model's hard rules.

@@ -146,9 +146,10 @@ class RebootWriter {
       warning.steps.push_back(next() - 1);
       why.step = next() - 1;
     }
+    warnings_.push_back(std::move(warning));
+    if (departure.is_pinned) return;
     if (blocked_.empty())
       why.remedies.push_back({"free capacity first, for example by rebalancing with hbal", {}, {}});
-    warnings_.push_back(std::move(warning));
     blocked_.push_back(std::move(why));
   }
 

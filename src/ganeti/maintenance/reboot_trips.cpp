@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 
+#include "core/collect.hpp"
 #include "core/contains.hpp"
 #include "ganeti/model/lookup.hpp"
 #include "ganeti/model/messages.hpp"
@@ -16,6 +17,11 @@
 
 namespace ballast::ganeti {
 namespace {
+
+/// It migrates even if the search has found no place for it.
+bool runs_on_shared_storage(const Instance& instance) {
+  return instance.is_running() && mirroring_of(instance.disk_template) == Mirroring::External;
+}
 
 /// Where the search wants the instance; none if it does not move it.
 std::optional<Placement> told_place(InstanceId instance, const GroupDraft& group) {
@@ -61,7 +67,8 @@ std::optional<std::vector<std::pair<InstanceId, Placement>>> places_on(
       places.emplace_back(i, *told);
     } else if (is_mirrored && now.secondary == target && !options.offline_maintenance) {
       places.emplace_back(i, Placement{target, now.primary, 0});
-    } else if (!is_mirrored && told) {
+    } else if (!is_mirrored &&
+               (told || mirroring_of(cluster[i].disk_template) == Mirroring::External)) {
       places.emplace_back(i, Placement{target, NodeId(), 0});
     } else {
       return std::nullopt;
@@ -77,13 +84,14 @@ using Staying = std::map<InstanceId, Refusal>;
 /// One attempt to empty the nodes of a group and to fill them again.
 class GroupTrips {
  public:
-  GroupTrips(const Cluster& cluster, const State& state, const GroupDraft& draft,
-             const RebootOptions& options, const Staying& staying)
-      : cluster_(cluster),
+  GroupTrips(const TripTask& task, const State& state, const GroupDraft& draft,
+             const Staying& staying)
+      : cluster_(task.cluster),
         draft_(draft),
-        options_(options),
+        options_(task.options),
+        pins_(task.pins),
         staying_(staying),
-        trips_(cluster, state) {}
+        trips_(task.cluster, state) {}
 
   /// Fails with an instance that would not come back if it left.
   std::expected<RebootGroup, NotMoved> run(bool mirrored_first) {
@@ -170,7 +178,7 @@ class GroupTrips {
   /// What a rule keeps together with the instance leaves with it. False: there is nothing such, or
   /// no node for all of them; then each is asked by itself, and the rule says no.
   bool send_set_away(InstanceId i, NodeId node) {
-    if (cluster_[i].rules.empty()) return false;
+    if (cluster_[i].rules.empty() || pins_.primaries.contains(i)) return false;
     const std::vector<InstanceId> set = companions_of(cluster_, state(), i);
     const auto is_known = [&](InstanceId one) {
       return handled_.contains(one) || staying_.contains(one);
@@ -199,17 +207,50 @@ class GroupTrips {
     for (const InstanceId one : set) set_refusals_.try_emplace(one, text);
   }
 
+  [[nodiscard]] Departure pinned(InstanceId i, NodeId node, const NotMoved& pin) const {
+    plan::Blocked why;
+    if (pin.instance != i)
+      why.text = fmt::format("it must stay with {}: ", cluster_[pin.instance].alias);
+    why.text += refusal_text(cluster_, state(), cluster_[pin.instance], pin.refusal);
+    return {.instance = i,
+            .node = node,
+            .is_stopped = state()[i].primary == node,
+            .obstacle = std::move(why),
+            .is_pinned = true};
+  }
+
   void send_primary_away(InstanceId i, NodeId node) {
     const bool is_running = cluster_[i].is_running();
-    const std::optional<Placement> told = told_place(i, draft_);
+    if (const auto pin = pins_.primaries.find(i); pin != pins_.primaries.end()) {
+      if (is_running) departures_.push_back(pinned(i, node, pin->second));
+      return;
+    }
+
+    std::optional<Placement> told = told_place(i, draft_);
+    if (!told && runs_on_shared_storage(cluster_[i])) {
+      const std::vector<NodeId> targets = set_targets(cluster_, state(), i, draft_);
+      if (targets.empty()) {
+        plan::Blocked why;
+        why.text = "its node group has no other online node";
+        return departures_.push_back(
+            {.instance = i, .node = node, .is_stopped = true, .obstacle = std::move(why)});
+      }
+      told = Placement{targets.front(), state()[i].secondary, 0};
+    }
     const std::optional<Placement> swap = swapped(i);
     const bool wants_swap = swap && is_running && !options_.offline_maintenance;
     if (!told && !wants_swap) {
       if (is_running) departures_.push_back({.instance = i, .node = node, .is_stopped = true});
       return;
     }
+
     const auto made = leave(i, told ? *told : *swap);
-    if (made) return departures_.push_back({i, node, *made});
+    if (made) {
+      departures_.push_back({i, node, *made});
+      if (pins_.secondaries.contains(i) && made->after.secondary == node)
+        send_secondary_away(i, node);
+      return;
+    }
     if (told) {
       // A mirrored instance runs on its secondary, and gets another new mirror.
       const auto other = leave_for_any(i, [&](NodeId to) {
@@ -229,6 +270,8 @@ class GroupTrips {
   }
 
   void send_secondary_away(InstanceId i, NodeId node) {
+    if (const auto pin = pins_.secondaries.find(i); pin != pins_.secondaries.end())
+      return departures_.push_back(pinned(i, node, pin->second));
     const std::optional<Placement> told = told_place(i, draft_);
     if (!told) return;
     const auto made = leave(i, *told);
@@ -243,6 +286,7 @@ class GroupTrips {
   const Cluster& cluster_;
   const GroupDraft& draft_;
   const RebootOptions& options_;
+  const RebootPins& pins_;
   const Staying& staying_;
   RoundTrips trips_;
   std::vector<Departure> departures_;
@@ -256,7 +300,7 @@ bool may_have_displaced(const Cluster& cluster, const RebootGroup& group) {
   for (const Departure& one : group.departures) {
     if (!has_secondary(cluster[one.instance].disk_template)) {
       has_other_moved = has_other_moved || one.move;
-    } else if (one.is_stopped && one.obstacle && has_other_moved) {
+    } else if (one.is_stopped && one.obstacle && !one.is_pinned && has_other_moved) {
       return true;
     }
   }
@@ -264,15 +308,14 @@ bool may_have_displaced(const Cluster& cluster, const RebootGroup& group) {
 }
 
 /// Leaves `state` as it is after the instances have returned.
-RebootGroup trips_of(const Cluster& cluster, State& state, const GroupDraft& draft,
-                     const RebootOptions& options) {
+RebootGroup trips_of(const TripTask& task, State& state, const GroupDraft& draft) {
   Staying staying;
   for (bool mirrored_first = false;;) {
-    GroupTrips trips(cluster, state, draft, options, staying);
+    GroupTrips trips(task, state, draft, staying);
     auto group = trips.run(mirrored_first);
     if (!group) {
       staying.emplace(group.error().instance, group.error().refusal);
-    } else if (!mirrored_first && may_have_displaced(cluster, *group)) {
+    } else if (!mirrored_first && may_have_displaced(task.cluster, *group)) {
       mirrored_first = true;
     } else {
       state = trips.state();
@@ -281,15 +324,44 @@ RebootGroup trips_of(const Cluster& cluster, State& state, const GroupDraft& dra
   }
 }
 
+std::ptrdiff_t stops_on(const RebootGroup& group, NodeId node) {
+  return std::ranges::count_if(group.departures, [&](const Departure& one) {
+    return one.node == node && one.is_stopped && one.obstacle && !one.is_pinned;
+  });
+}
+
+/// The first node that has fewer stops if it reboots alone; none if there is no such node.
+NodeId better_alone(const TripTask& task, State state, const GroupDraft& draft) {
+  if (draft.nodes.size() < 2) return {};
+  const RebootGroup together = trips_of(task, state, draft);
+  const auto found = std::ranges::find_if(draft.nodes, [&](NodeId node) {
+    const std::ptrdiff_t stops = stops_on(together, node);
+    return stops > 0 && stops_on(trips_of(task, state, {{node}, draft.places}), node) < stops;
+  });
+  return found == draft.nodes.end() ? NodeId() : *found;
+}
+
 }  // namespace
 
-std::vector<RebootGroup> plan_trips(const Cluster& cluster, const State& state,
-                                    const std::vector<GroupDraft>& drafts,
-                                    const RebootOptions& options) {
+std::vector<GroupDraft> split_to_spare_stops(const TripTask& task, const State& state,
+                                             std::vector<GroupDraft> drafts) {
+  std::vector<GroupDraft> single;
+  for (GroupDraft& draft : drafts) {
+    for (NodeId node; !(node = better_alone(task, state, draft)).is_none();) {
+      std::erase(draft.nodes, node);
+      single.push_back({{node}, draft.places});
+    }
+  }
+  append_all(drafts, single);
+  return drafts;
+}
+
+std::vector<RebootGroup> plan_trips(const TripTask& task, const State& state,
+                                    const std::vector<GroupDraft>& drafts) {
   State now = state;
   std::vector<RebootGroup> groups;
   groups.reserve(drafts.size());
-  for (const GroupDraft& draft : drafts) groups.push_back(trips_of(cluster, now, draft, options));
+  for (const GroupDraft& draft : drafts) groups.push_back(trips_of(task, now, draft));
   return groups;
 }
 

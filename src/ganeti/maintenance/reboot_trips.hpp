@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "ganeti/maintenance/reboot.hpp"
+#include "ganeti/maintenance/reboot_pins.hpp"
 
 namespace ballast::ganeti {
 
@@ -16,9 +17,19 @@ struct GroupDraft {
   std::map<InstanceId, Placement> places;  ///< of the instances that the search has moved
 };
 
+struct TripTask {
+  const Cluster& cluster;
+  const RebootOptions& options;
+  const RebootPins& pins;
+};
+
+/// A node reboots alone if fewer of its instances are stopped then. The search does not know every
+/// limit, so it can put the only node that takes an instance into the same group.
+std::vector<GroupDraft> split_to_spare_stops(const TripTask& task, const State& state,
+                                             std::vector<GroupDraft> drafts);
+
 /// An instance that cannot go to its proposed place goes to another one, or is stopped.
-std::vector<RebootGroup> plan_trips(const Cluster& cluster, const State& state,
-                                    const std::vector<GroupDraft>& drafts,
-                                    const RebootOptions& options);
+std::vector<RebootGroup> plan_trips(const TripTask& task, const State& state,
+                                    const std::vector<GroupDraft>& drafts);
 
 }  // namespace ballast::ganeti

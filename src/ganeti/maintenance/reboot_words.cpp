@@ -51,16 +51,9 @@ std::string kinds_text(const Cluster& cluster, const State& state, const Part& p
                      shared, single);
 }
 
-/// All that keeps the node back under --skip-non-redundant are instances on shared storage.
-bool holds_shared_only(const Cluster& cluster, const NodeState& state) {
-  return std::ranges::none_of(state.primaries, [&](InstanceId i) {
-    return mirroring_of(cluster[i].disk_template) == Mirroring::None;
-  });
-}
-
 /// Why a node is in no group.
-std::string left_out_reason(const Cluster& cluster, const State& state, NodeId id,
-                            const RebootOptions& options, bool first_only) {
+std::string left_out_reason(const Cluster& cluster, NodeId id, const RebootOptions& options,
+                            bool first_only) {
   const Node& node = cluster[id];
   if (!node.is_vm_capable) return "is not vm_capable";
   if (node.is_offline) return node.is_drained ? "is drained" : "is offline";
@@ -70,9 +63,6 @@ std::string left_out_reason(const Cluster& cluster, const State& state, NodeId i
   if (options.node_tags && std::ranges::none_of(node.tags, is_wanted))
     return "has none of the tags of --node-tags";
   if (first_only) return "is not in the first group (--one-step-only)";
-  if (holds_shared_only(cluster, state[id]))
-    return "has an instance on shared storage, which --skip-non-redundant treats as not "
-           "redundant (use --shared-movable)";
   return "has a non-redundant instance (--skip-non-redundant)";
 }
 
@@ -120,9 +110,13 @@ plan::Wait wait_for(int step, std::string why) {
 
 plan::Warning stays_warning(const Cluster& cluster, const Departure& departure) {
   const plan::Subject subject{"instance", cluster[departure.instance].name, ""};
-  return {departure.is_stopped ? "STOPPED" : "MIRROR_STAYS",
+  // Without a block, only the warning can give the reason.
+  const std::string text =
+      departure.is_pinned ? stays_on(cluster, departure).text : harm_text(cluster, departure);
+  const char* stop_code = departure.is_pinned ? "NOT_REDUNDANT" : "STOPPED";
+  return {departure.is_stopped ? stop_code : "MIRROR_STAYS",
           plan::Severity::Warning,
-          subject.name + " " + harm_text(cluster, departure),
+          subject.name + " " + text,
           {},
           subject};
 }
@@ -173,8 +167,7 @@ void add_reboot_words(plan::Plan& plan, const Cluster& cluster, const State& sta
   if (has_mirrors(plan)) {
     plan.assumptions.push_back({"RESYNC", "time estimates exclude the DRBD resync after a reboot"});
   }
-  const bool tells_apart = options.skip_non_redundant || options.ignore_non_redundant;
-  if (tells_apart || options.shared_is_movable)
+  if (options.skip_non_redundant || options.ignore_non_redundant)
     plan.notes.push_back({"INSTANCES", kinds_text(cluster, state, part)});
   plan.notes.push_back({"GROUPS", "graph coloring: " + colourings_text(found.colourings) +
                                       "; the smallest result is used"});
@@ -186,7 +179,7 @@ void add_reboot_words(plan::Plan& plan, const Cluster& cluster, const State& sta
     if (is_rebooted[id.index()]) continue;
     plan.deferred.push_back(
         {"NOT_REBOOTED", fmt::format("{} {}", cluster[id].name,
-                                     left_out_reason(cluster, state, id, options, first_only))});
+                                     left_out_reason(cluster, id, options, first_only))});
   }
 }
 
