@@ -174,14 +174,18 @@ class GroupSqueezer {
   /// Powers on the shortest prefix of the candidates that is enough, or else all of them.
   void expand(const SqueezeObstacle& cause, const Instance& minimum) {
     const SqueezeMoves search(cluster_, start_, part_, true);
+    const std::vector<NodeId> candidates = of_group(plan_.online_candidates);
+    Expansion expansion{cause};
     const auto try_now = [&] {
-      Attempt attempt{search.rebalance(plan_.cluster, start_, true)};
+      Attempt attempt{search.rebalance(plan_.cluster)};
+      // Keeping the goals takes several searches, which only a plan that can be the last is worth.
+      if (expansion.nodes.size() == candidates.size() || !shortage_in(attempt.moves.state, minimum))
+        attempt.moves = search.keeping_goals(plan_.cluster, std::move(attempt.moves));
       attempt.obstacle = shortage_in(attempt.moves.state, minimum);
       return attempt;
     };
-    Expansion expansion{cause};
     Attempt attempt = try_now();
-    for (const NodeId candidate : of_group(plan_.online_candidates)) {
+    for (const NodeId candidate : candidates) {
       if (!attempt.obstacle || attempt.has_died()) break;
       set_offline(candidate, false);
       expansion.nodes.push_back(candidate);
@@ -253,15 +257,17 @@ class GroupSqueezer {
     const State& now = plan_.state;
     assert(switched[candidate].is_offline);
     Attempt greedy = judged(search.drain(switched, now), candidate, search);
-    if (!greedy.obstacle || greedy.has_died() || failed_searches_ == kMostFailedSearches)
+    // The slower searches do not know the takeovers.
+    if (!greedy.obstacle || greedy.has_died() || failed_searches_ == kMostFailedSearches ||
+        !search.doubtful_takeover(switched, greedy.moves.state).is_none())
       return greedy;
 
-    const auto leaves_spare = [&](const State& state, InstanceId id, Move move) {
-      const auto effect = evaluate_unchecked(switched, state, id, move);
-      return effect && std::ranges::none_of(changed_nodes(*effect), [&](const auto& changed) {
-               return changed.node == effect->placement.primary &&
-                      refusal_of_spare(switched, changed.node, changed.state, target_);
-             });
+    const auto leaves_spare = [&](const State& /*state*/, InstanceId /*id*/,
+                                  const MoveEffect& effect) {
+      return std::ranges::none_of(changed_nodes(effect), [&](const auto& changed) {
+        return changed.node == effect.placement.primary &&
+               refusal_of_spare(switched, changed.node, changed.state, target_);
+      });
     };
     Attempt repaired =
         judged(search.drain_by_repair(switched, now, leaves_spare), candidate, search);
@@ -269,7 +275,7 @@ class GroupSqueezer {
 
     // Free capacity on every node can also need migrations between the nodes that stay.
     if (greedy.obstacle->kind == Kind::Full) {
-      Attempt balanced = judged(search.rebalance(switched, now, false), candidate, search);
+      Attempt balanced = judged(search.drain_and_balance(switched, now), candidate, search);
       Cluster meanwhile = switched;
       meanwhile.nodes[candidate.index()].is_offline = false;
       if (!balanced.obstacle && search.is_harmless(meanwhile, now, balanced.moves.steps))
@@ -288,8 +294,11 @@ class GroupSqueezer {
     if (!attempt.obstacle && !end[candidate].secondaries.empty())
       attempt.obstacle = {Kind::Stranded, candidate, end[candidate].secondaries.front()};
     if (attempt.obstacle) return attempt;
-    if (const auto lost = search.lost_goal(plan_.cluster, end))
-      attempt.obstacle = {.kind = Kind::Goal, .node = lost->node, .violation = lost->text};
+    if (const NodeId node = search.doubtful_takeover(plan_.cluster, end); !node.is_none()) {
+      attempt.obstacle = {Kind::Takeover, node};
+    } else if (const auto lost = search.lost_goal(plan_.cluster, end); !lost.empty()) {
+      attempt.obstacle = {.kind = Kind::Goal, .violation = lost.front().text};
+    }
     return attempt;
   }
 

@@ -33,6 +33,7 @@ struct SqueezeObstacle {
   enum class Kind : std::uint8_t {
     Full,      ///< `node` does not take the reference instance
     Stranded,  ///< `instance` would be left on `node`, which is offline
+    Takeover,  ///< a failure of `node` could leave instances down
     Goal,      ///< `violation` would be new or worse
     Downtime,  ///< `instance` cannot migrate live
     Reserved,  ///< the forthcoming `instance` has a place on the node

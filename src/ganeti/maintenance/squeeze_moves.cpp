@@ -2,21 +2,32 @@
 #include "ganeti/maintenance/squeeze_moves.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <ranges>
 
 #include "core/collect.hpp"
 #include "core/contains.hpp"
+#include "ganeti/balance/candidates.hpp"
 #include "ganeti/optimizer/harm_order.hpp"
 #include "ganeti/optimizer/objections.hpp"
 #include "ganeti/planning/replay.hpp"
+#include "ganeti/planning/search.hpp"
 
 namespace ballast::ganeti {
 namespace {
 
+/// Each node can need a repair, so one gets only a share of the usual work.
+constexpr std::int64_t kSharesOfWork = 16;
+
 BalanceOptions until_nothing_improves() { return {.stops_by_score = false, .min_gain = 0}; }
 
-bool contributes_to(const Violation& violation, const BalanceStep& step) {
+/// Neither power nor balance is worth the downtime of an instance.
+bool must_stay(const Cluster& cluster, const State& state, InstanceId id) {
+  return cluster[id].is_interrupted_by_move() && !cluster[state[id].primary].is_offline;
+}
+
+bool contributes_to(const BalanceStep& step, const Violation& violation) {
   if (!violation.instances.empty()) return contains(violation.instances, step.instance);
   return step.after.primary == violation.node || step.after.secondary == violation.node;
 }
@@ -31,16 +42,29 @@ SqueezeMoves::SqueezeMoves(const Cluster& cluster, const State& start, const Par
       keeps_takeovers_(keeps_takeovers),
       at_start_(mapped(goal_table(), [&](const GoalRow& goal) {
         return goal.violations(cluster, start, part);
-      })) {}
+      })) {
+  if (!keeps_takeovers) return;
+  const std::vector<NodeId> online = target_nodes(cluster, part);
+  TakeoverEstimate estimate(cluster, online);
+  easily_taken_over_ =
+      filtered(online, [&](NodeId node) { return estimate.shortage_mib(start, {&node, 1}) == 0; });
+}
 
-std::optional<Violation> SqueezeMoves::lost_goal(const Cluster& switched, const State& end) const {
+std::vector<Violation> SqueezeMoves::lost_goal(const Cluster& switched, const State& end) const {
   for (const auto& [goal, before] : std::views::zip(goal_table(), at_start_)) {
     if (goal.rank == GoalRank::Takeover && !keeps_takeovers_) continue;
     const std::vector<Violation> after = goal.violations(switched, end, part_);
-    const auto lost = std::ranges::find_if(after, worse_than(before, after));
-    if (lost != after.end()) return *lost;
+    if (auto lost = filtered(after, worse_than(before, after)); !lost.empty()) return lost;
   }
-  return std::nullopt;
+  return {};
+}
+
+NodeId SqueezeMoves::doubtful_takeover(const Cluster& switched, const State& end) const {
+  TakeoverEstimate estimate(switched, target_nodes(switched, part_));
+  const auto found = std::ranges::find_if(easily_taken_over_, [&](NodeId node) {
+    return !switched[node].is_offline && estimate.shortage_mib(end, {&node, 1}) > 0;
+  });
+  return found == easily_taken_over_.end() ? NodeId() : *found;
 }
 
 BalanceResult SqueezeMoves::drain(const Cluster& switched, const State& from) const {
@@ -52,46 +76,53 @@ BalanceResult SqueezeMoves::drain(const Cluster& switched, const State& from) co
 }
 
 BalanceResult SqueezeMoves::drain_by_repair(const Cluster& switched, const State& from,
-                                            const MoveFilter& may_make) const {
+                                            const EffectFilter& allows) const {
   const BalanceOptions options{.evacuation = true};
   const MoveProblem problem(switched, from, part_, options, budget_of(switched, options));
   const Objections objections(problem);
-  const auto is_allowed = [&](const State& state, InstanceId id, Move move) {
-    return !is_unsafe_copy(switched, id, move.kind, state[id]) && may_make(state, id, move) &&
-           !objections.to(state, id, move);
+  const auto is_allowed = [&](const State& state, InstanceId id, const MoveEffect& effect) {
+    const auto move = move_between(switched[id], state[id], effect.placement);
+    return move && !is_unsafe_copy(switched, id, move->kind, state[id]) &&
+           allows(state, id, effect) && !objections.to(state, id, *move);
   };
-  return repair_goals({.cluster = switched,
-                       .part = part_,
-                       .options = options,
-                       .is_routine = keeps_takeovers_,
-                       .may_make = is_allowed,
-                       .is_brief = true},
-                      from);
+  const auto goal = repair_goal(switched, part_, RepairScope::Unpriced);
+  const MoveSequence way = mend_greedily({switched, part_, options, *goal, is_allowed}, from,
+                                         usual_work(part_) / kSharesOfWork);
+  return plan_of_way(switched, from, part_, options, way);
 }
 
-BalanceResult SqueezeMoves::rebalance(const Cluster& switched, const State& from,
-                                      bool may_copy) const {
+BalanceResult SqueezeMoves::drain_and_balance(const Cluster& switched, const State& from) const {
   BalanceOptions options = until_nothing_improves();
-  options.disk_moves = may_copy;
+  options.disk_moves = false;
+  options.guards_takeovers = false;
   Cluster held = switched;
-  for (;;) {
-    BalanceResult moves = balance(held, from, part_, options);
-    if (moves.stop == BalanceStop::ReferenceWouldDie) return moves;
-    moves = harmless_plan({held, from, part_, options, false, {}, {}}, moves);
+  for (const InstanceId id : part_.instances)
+    held.instances[id.index()].is_movable &= !must_stay(switched, from, id);
+  return balance(held, from, part_, options);
+}
 
-    // Each round holds at least one more instance. Neither power nor balance is worth its downtime.
-    const std::optional<Violation> lost = lost_goal(switched, moves.state);
+BalanceResult SqueezeMoves::rebalance(const Cluster& switched) const {
+  return balance(switched, start_, part_, until_nothing_improves());
+}
+
+BalanceResult SqueezeMoves::keeping_goals(const Cluster& switched, BalanceResult greedy) const {
+  const BalanceOptions options = until_nothing_improves();
+  // Each round holds at least one more instance.
+  for (Cluster held = switched; greedy.stop != BalanceStop::ReferenceWouldDie;
+       greedy = rebalance(held)) {
+    BalanceResult moves = harmless_plan({held, start_, part_, options, false, {}, {}}, greedy);
+    const std::vector<Violation> lost = lost_goal(switched, moves.state);
     Steps culprits = filtered(moves.steps, [&](const BalanceStep& step) {
-      const bool interrupts = step.after.primary != step.before.primary &&
-                              cluster_[step.instance].is_interrupted_by_move() &&
-                              !switched[from[step.instance].primary].is_offline;
-      return interrupts || (lost && contributes_to(*lost, step));
+      return (step.after.primary != step.before.primary &&
+              must_stay(switched, start_, step.instance)) ||
+             std::ranges::any_of(lost, std::bind_front(contributes_to, step));
     });
-    if (culprits.empty() && lost) culprits = moves.steps;
+    if (culprits.empty() && !lost.empty()) culprits = moves.steps;
     if (culprits.empty()) return moves;
     for (const BalanceStep& step : culprits)
       held.instances[step.instance.index()].is_movable = false;
   }
+  return greedy;
 }
 
 BalanceOptions SqueezeMoves::step_limits() const {

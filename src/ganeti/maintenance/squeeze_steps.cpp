@@ -34,6 +34,8 @@ std::string obstacle_text(const Cluster& cluster, const State& state,
                          refusal_text(cluster, state, Instance{}, obstacle.refusal));
     case Stranded:
       return fmt::format("no online node could take {} from {}", instance, node);
+    case Takeover:
+      return fmt::format("a failure of {} could leave instances with nowhere to run", node);
     case Goal:
       return "the plan would cause this problem: " + obstacle.violation;
     case Downtime:
