@@ -8,6 +8,8 @@ import re
 from ganeti_rules import LOCAL, MIRRORED, SHARED, sections
 from takeovers import Cluster
 
+IDLE_MOVES = "moves instances in a group where it switches no node"
+
 
 @dataclasses.dataclass
 class Squeeze:
@@ -166,7 +168,7 @@ def squeeze_faults(text, plan, keeps_reserve=True):
     fresh = [node for node in start.online() if "htools:standby:" in start.node_rows[node][10] and not start.held_by(start.nodes[node])]
     switched = {cluster.group[node] for node in plan.on + plan.off + fresh}
     if any(start.group[start.instances[name].primary] not in switched for name, _ in plan.jobs):
-        faults.add("moves instances in a group where it switches no node")
+        faults.add(IDLE_MOVES)
     return faults | {kind for kind, *_ in cluster.violations() - start.violations()}
 
 

@@ -68,7 +68,7 @@ struct Departure {
   /// Why it must be stopped or, if it is not, why its secondary stays on the node. None if all goes
   /// as the options ask.
   std::optional<plan::Blocked> obstacle{};
-  /// The obstacle is a placement rule. No free capacity would help, so it does not block the plan.
+  /// A rule ties it to the node. Nothing else could free it, so that does not block the plan.
   bool is_pinned = false;
 };
 

@@ -2,8 +2,10 @@
 #include "ganeti/maintenance/reboot_pins.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "core/collect.hpp"
+#include "core/contains.hpp"
 #include "ganeti/balance/candidates.hpp"
 #include "ganeti/model/lookup.hpp"
 #include "ganeti/model/placement_rules.hpp"
@@ -70,9 +72,13 @@ class PinFinder {
   template <class RefusalOn>
   static std::optional<NotMoved> if_all_refuse(const std::vector<NodeId>& targets,
                                                const RefusalOn& refusal_on) {
-    const auto refuses = [&](NodeId to) { return refusal_on(to).has_value(); };
-    if (targets.empty() || !std::ranges::all_of(targets, refuses)) return std::nullopt;
-    return refusal_on(targets.front());
+    std::optional<NotMoved> reason;
+    for (const NodeId to : targets) {
+      const std::optional<NotMoved> no = refusal_on(to);
+      if (!no) return std::nullopt;
+      if (!reason || (is_pin(reason->refusal) && !is_pin(no->refusal))) reason = no;
+    }
+    return reason;
   }
 
   const Cluster& cluster_;
@@ -82,6 +88,10 @@ class PinFinder {
 };
 
 }  // namespace
+
+bool is_pin(const Refusal& refusal) {
+  return contains(std::array{Rule::Pinned, Rule::InstanceKept, Rule::KeptTogether}, refusal.rule);
+}
 
 RebootPins find_pins(const Cluster& cluster, const State& state, const RebootOptions& options) {
   RebootPins pins;

@@ -9,7 +9,10 @@
 
 namespace ballast::ganeti {
 
-/// Each has the rule that rejects its first target.
+/// Whether the rule ties an instance to its node, so that no move of other instances would free it.
+bool is_pin(const Refusal& refusal);
+
+/// Each has a rule that rejects one of its targets. That is a pin only if all of them are.
 struct RebootPins {
   std::map<InstanceId, NotMoved> primaries;
   std::map<InstanceId, NotMoved> secondaries;  ///< only with RebootOptions::full_evacuation

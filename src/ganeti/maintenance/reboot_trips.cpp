@@ -212,11 +212,12 @@ class GroupTrips {
     if (pin.instance != i)
       why.text = fmt::format("it must stay with {}: ", cluster_[pin.instance].alias);
     why.text += refusal_text(cluster_, state(), cluster_[pin.instance], pin.refusal);
+    set_rule(why, cluster_, pin.refusal);
     return {.instance = i,
             .node = node,
             .is_stopped = state()[i].primary == node,
             .obstacle = std::move(why),
-            .is_pinned = true};
+            .is_pinned = is_pin(pin.refusal)};
   }
 
   void send_primary_away(InstanceId i, NodeId node) {

@@ -185,6 +185,7 @@ class GroupSqueezer {
       return attempt;
     };
     Attempt attempt = try_now();
+    const State only_balanced = attempt.moves.state;
     for (const NodeId candidate : candidates) {
       if (!attempt.obstacle || attempt.has_died()) break;
       set_offline(candidate, false);
@@ -208,8 +209,12 @@ class GroupSqueezer {
       expansion.needs_only_balance = !attempt.obstacle;
     }
     if (expansion.shortage && expansion.shortage->kind == Kind::Full) {
-      expansion.enough_for =
-          largest_factor(plan_.cluster, plan_.state, part_, options_.minimal_resources);
+      const double wanted = options_.minimal_resources;
+      expansion.enough_for = largest_factor(plan_.cluster, plan_.state, part_, wanted);
+      // With a factor that needs no further node, the next run would make no moves.
+      if (!fills_new_node &&
+          expansion.enough_for <= largest_factor(cluster_, only_balanced, part_, wanted))
+        expansion.enough_for = largest_factor(cluster_, start_, part_, wanted);
     }
     plan_.expansions.push_back(std::move(expansion));
   }

@@ -9,7 +9,7 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "model"))
 import maintenance
-from ganeti_rules import MIRRORED, sections
+from ganeti_rules import MIRRORED, SHARED, sections
 from takeovers import Cluster
 
 OUTPUT_OPTIONS = ("-C", "-S", "-X", "-v", "-q", "--no-headers", "--print-moves", "--one-step-only")
@@ -84,8 +84,18 @@ def share_of(plan, cluster, uuid):
     return maintenance.Squeeze(on, [job for job in plan.jobs if cluster.group[cluster.instances[job[0]].primary] == uuid], off)
 
 
+def is_shorter_drain(cluster, mine, theirs):
+    """Whether both only power nodes off, and ours switches at least as many and moves only their instances and those of offline nodes."""
+    def is_drained(node):
+        return node in mine.off or (node and cluster.nodes[node].is_off)
+
+    moved = [cluster.instances[name] for name, _ in mine.jobs]
+    only_drains = all(is_drained(one.primary) or is_drained(one.secondary) for one in moved)
+    return not mine.on and not theirs.on and only_drains and len(mine.off) >= max(1, len(theirs.off))
+
+
 def corrections_of_squeeze(case, pair):
-    """Why ours may differ; empty if it may not. In each group, it must be the plan of htools for that group alone, unless that one does harm."""
+    """Why ours may differ; empty if it may not. In each group, it must be the plan of htools for that group alone, unless that one is at fault."""
     text = input_of(case, pair)
     mine = pair.run(asking(case, "-C"))[1]
     if text is None or mine.status != 0:
@@ -107,9 +117,14 @@ def corrections_of_squeeze(case, pair):
         their_plan = maintenance.read_squeeze(alone, decoded(theirs.stdout))
         if theirs.status == 0 and their_plan == share_of(plan, cluster, uuid):
             continue
-        if theirs.status != 0 or not maintenance.squeeze_faults(text, their_plan, keeps_reserve):
+        if theirs.status != 0:
             return set()
-        reasons.add("harm")
+        if faults := maintenance.squeeze_faults(text, their_plan, keeps_reserve):
+            reasons.add("idle moves" if faults == {maintenance.IDLE_MOVES} else "harm")
+        elif is_shorter_drain(cluster, share_of(plan, cluster, uuid), their_plan):
+            reasons.add("drain")
+        else:
+            return set()
     return reasons
 
 
@@ -133,6 +148,7 @@ def squeeze_judge(reason):
 
 # hroller
 
+ERROR = re.compile(rb"(?m)^Error: .*\n")
 STAYS = re.compile(rb"(?m)^Warning: (\S+) is (stopped|not mirrored) while (\S+) reboots, because .*\n")
 
 
@@ -186,11 +202,39 @@ def reboot_judge(*kinds):
                 return None
         elif maintenance.reboot_faults(text, mine, migrates) or (theirs and rebooted(theirs) != rebooted(mine)):
             return None
-        error, graph = re.compile(rb"(?m)^Error: .*\n"), re.compile(rb"(?m)^Node Graph: .*\n")
+        graph = re.compile(rb"(?m)^Node Graph: .*\n")
         colourings = [re.findall(rb"(?m)^.*Dsatur: .*", one.stdout) for one in (reference, ours) if one.status == 0]
-        if error.sub(b"", reference.stderr) != error.sub(b"", ours.stderr) or graph.findall(reference.stdout) != graph.findall(ours.stdout) \
+        if ERROR.sub(b"", reference.stderr) != ERROR.sub(b"", ours.stderr) or graph.findall(reference.stdout) != graph.findall(ours.stdout) \
                 or colourings[:1] != colourings[-1:]:
             return None
         rest = dataclasses.replace(ours, status=reference.status, stdout=reference.stdout, stderr=reference.stderr)
         return rest if rest != ours else None
     return judge
+
+
+def shared_instances_migrate(case, reference, ours):
+    """With the two options for non-redundant instances, ours must reboot the nodes that htools does if the shared instances do not exist, and move these."""
+    if case.tool != "hroller" or not has_option(case, "--skip-non-redundant", "--ignore-non-redundant") or (text := input_of(case, ours.pair)) is None:
+        return None
+    shared = [one for one in Cluster(text).instances.values() if one.template in SHARED | {"diskless"}]
+    without = with_rows(text, lambda row: row, lambda row: row[0] not in {one.name for one in shared})
+    options = [option for option in asking(case).words if option[0].startswith(("-G", "--node-tags", "--skip-non-redundant"))]
+    theirs = ours.pair.run_reference(dataclasses.replace(case, files={"without": without.encode(errors="surrogateescape")}, service=type(case).service,
+                                                         words=[["-twithout", "-f", "--no-headers", "--ignore-non-redundant"], *options]))
+    nodes = rebooted(maintenance.read_reboots(decoded(theirs.stdout)))
+    _, mine, warnings = listings(case, ours.pair)
+    if not any(one.primary in nodes for one in shared):
+        return None
+    if mine is None:
+        may_fail = has_option(case, "--full-evacuation") or not has_option(case, "--ignore-non-redundant")
+        if not may_fail or not re.search(rb"(?m)^Error: (Not enough capacity|Failed to migrate)", warnings):
+            return None
+    else:
+        handled = {name for _, moves in mine for name in moves} | {decoded(name) for name, *_ in STAYS.findall(warnings)}
+        migrates = has_option(case, "--full-evacuation") or not has_option(case, "--offline-maintenance")
+        if rebooted(mine) != nodes or maintenance.reboot_faults(text, mine, migrates) or any(
+                one.runs and one.primary in nodes and one.name not in handled for one in shared):
+            return None
+    if ERROR.sub(b"", reference.stderr) != ERROR.sub(b"", ours.stderr):
+        return None
+    return dataclasses.replace(ours, status=reference.status, stdout=reference.stdout, stderr=reference.stderr)
