@@ -71,7 +71,7 @@ class Site(Cluster):
 
     def __init__(self, text):
         super().__init__(text)
-        groups, nodes, instances, self.cluster_tags, policies = sections(text)[:5]
+        groups, nodes, instances, self.cluster_tags, policies = [*sections(text), []][:5]
         self.node_rows, self.instance_rows = ({line.split("|")[0]: (line + "|" * 16).split("|") for line in block} for block in (nodes, instances))
         ratios = {row[0]: float(row[4]) for row in (line.split("|") for line in policies)}
         self.vcpu_ratio = {uuid: ratios.get(name, ratios.get(uuid, ratios.get("", 4.0))) for name, uuid, *_ in (line.split("|") for line in groups)}

@@ -261,7 +261,7 @@ class GroupSqueezer {
     const Cluster& switched = plan_.cluster;
     const State& now = plan_.state;
     assert(switched[candidate].is_offline);
-    Attempt greedy = judged(search.drain(switched, now), candidate, search);
+    Attempt greedy = judged(search.drain(switched, now), search);
     // The slower searches do not know the takeovers.
     if (!greedy.obstacle || greedy.has_died() || failed_searches_ == kMostFailedSearches ||
         !search.doubtful_takeover(switched, greedy.moves.state).is_none())
@@ -274,13 +274,12 @@ class GroupSqueezer {
                refusal_of_spare(switched, changed.node, changed.state, target_);
       });
     };
-    Attempt repaired =
-        judged(search.drain_by_repair(switched, now, leaves_spare), candidate, search);
+    Attempt repaired = judged(search.drain_by_repair(switched, now, leaves_spare), search);
     if (!repaired.obstacle) return repaired;
 
     // Free capacity on every node can also need migrations between the nodes that stay.
     if (greedy.obstacle->kind == Kind::Full) {
-      Attempt balanced = judged(search.drain_and_balance(switched, now), candidate, search);
+      Attempt balanced = judged(search.drain_and_balance(switched, now), search);
       Cluster meanwhile = switched;
       meanwhile.nodes[candidate.index()].is_offline = false;
       if (!balanced.obstacle && search.is_harmless(meanwhile, now, balanced.moves.steps))
@@ -290,14 +289,10 @@ class GroupSqueezer {
     return greedy;
   }
 
-  [[nodiscard]] Attempt judged(BalanceResult moves, NodeId candidate,
-                               const SqueezeMoves& search) const {
+  [[nodiscard]] Attempt judged(BalanceResult moves, const SqueezeMoves& search) const {
     Attempt attempt{std::move(moves)};
     const State& end = attempt.moves.state;
     attempt.obstacle = shortage_in(end, target_);
-    // The drain of a node that was offline before can have put a mirror there.
-    if (!attempt.obstacle && !end[candidate].secondaries.empty())
-      attempt.obstacle = {Kind::Stranded, candidate, end[candidate].secondaries.front()};
     if (attempt.obstacle) return attempt;
     if (const NodeId node = search.doubtful_takeover(plan_.cluster, end); !node.is_none()) {
       attempt.obstacle = {Kind::Takeover, node};

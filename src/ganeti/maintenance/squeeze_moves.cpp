@@ -22,6 +22,16 @@ constexpr std::int64_t kSharesOfWork = 16;
 
 BalanceOptions until_nothing_improves() { return {.stops_by_score = false, .min_gain = 0}; }
 
+/// The nodes to power off have no local disks, so no copy would serve their drain.
+BalanceOptions drain_options() {
+  BalanceOptions options = until_nothing_improves();
+  options.disk_moves = false;
+  options.evacuation = true;
+  // The nodes that stay only get fuller, so a takeover that holds at the end holds throughout.
+  options.guards_takeovers = false;
+  return options;
+}
+
 /// Neither power nor balance is worth the downtime of an instance.
 bool must_stay(const Cluster& cluster, const State& state, InstanceId id) {
   return cluster[id].is_interrupted_by_move() && !cluster[state[id].primary].is_offline;
@@ -68,22 +78,17 @@ NodeId SqueezeMoves::doubtful_takeover(const Cluster& switched, const State& end
 }
 
 BalanceResult SqueezeMoves::drain(const Cluster& switched, const State& from) const {
-  BalanceOptions options = until_nothing_improves();
-  options.evacuation = true;
-  // The nodes that stay only get fuller, so a takeover that holds at the end holds throughout.
-  options.guards_takeovers = false;
-  return balance(switched, from, part_, options);
+  return balance(switched, from, part_, drain_options());
 }
 
 BalanceResult SqueezeMoves::drain_by_repair(const Cluster& switched, const State& from,
                                             const EffectFilter& allows) const {
-  const BalanceOptions options{.evacuation = true};
+  const BalanceOptions options = drain_options();
   const MoveProblem problem(switched, from, part_, options, budget_of(switched, options));
   const Objections objections(problem);
   const auto is_allowed = [&](const State& state, InstanceId id, const MoveEffect& effect) {
     const auto move = move_between(switched[id], state[id], effect.placement);
-    return move && !is_unsafe_copy(switched, id, move->kind, state[id]) &&
-           allows(state, id, effect) && !objections.to(state, id, *move);
+    return move && allows(state, id, effect) && !objections.to(state, id, *move);
   };
   const auto goal = repair_goal(switched, part_, RepairScope::Unpriced);
   const MoveSequence way = mend_greedily({switched, part_, options, *goal, is_allowed}, from,
@@ -92,9 +97,8 @@ BalanceResult SqueezeMoves::drain_by_repair(const Cluster& switched, const State
 }
 
 BalanceResult SqueezeMoves::drain_and_balance(const Cluster& switched, const State& from) const {
-  BalanceOptions options = until_nothing_improves();
-  options.disk_moves = false;
-  options.guards_takeovers = false;
+  BalanceOptions options = drain_options();
+  options.evacuation = false;
   Cluster held = switched;
   for (const InstanceId id : part_.instances)
     held.instances[id.index()].is_movable &= !must_stay(switched, from, id);

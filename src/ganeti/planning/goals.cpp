@@ -485,7 +485,9 @@ Violations unevacuated_instances(const Cluster& cluster, const State& state, con
   return filtered(
       part.instances, [&](InstanceId id) { return is_left_behind(cluster, state, id); },
       [&](InstanceId id) {
-        return Violation{state[id].primary, cluster[id].alias + " is on an offline node"};
+        return Violation{.node = state[id].primary,
+                         .text = cluster[id].alias + " is on an offline node",
+                         .identity = cluster[id].name};
       });
 }
 

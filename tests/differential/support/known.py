@@ -188,6 +188,8 @@ DIFFERENCES = [
                and_the_rest(maintenance_faults.squeeze_judge("idle moves"))),
     Difference("hsqueeze only drains the nodes that it powers off", "htools also rebalances the nodes that stay, and copies disks for that",
                and_the_rest(maintenance_faults.squeeze_judge("drain"))),
+    Difference("hsqueeze drains beside a DRBD instance without a secondary", "htools dies while it rebalances that instance",
+               and_the_rest(maintenance_faults.missing_secondary_stays)),
     Difference("hsqueeze plans each node group alone", "htools moves instances across groups, and counts the capacity of other groups",
                and_the_rest(maintenance_faults.squeeze_judge("groups"))),
     Difference("a node that is powered off is not full", "htools wants it back right after it has powered it off",

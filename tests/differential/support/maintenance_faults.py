@@ -146,6 +146,22 @@ def squeeze_judge(reason):
     return judge
 
 
+DEATH = re.compile(rb"hsqueeze: IntMap.!: key -1 is not an element of the map\n(.*\n){2}")
+
+
+def missing_secondary_stays(case, reference, ours):
+    """htools dies when it tries to rebalance a DRBD instance without a secondary. A drain need not touch that instance."""
+    if case.tool != "hsqueeze" or not DEATH.search(reference.stderr) or (text := input_of(case, ours.pair)) is None:
+        return None
+    mine, cluster = ours.pair.run(asking(case, "-C"))[1], Cluster(text)
+    plan = maintenance.read_squeeze(text, decoded(mine.stdout))
+    lonely = {name for name, one in cluster.instances.items() if one.template in MIRRORED and not one.secondary}
+    if mine.status != 0 or not lonely or plan.on or lonely & {name for name, _ in plan.jobs} \
+            or maintenance.squeeze_faults(text, plan, "--target-resources=0" not in case.arguments()):
+        return None
+    return reference
+
+
 # hroller
 
 ERROR = re.compile(rb"(?m)^Error: .*\n")

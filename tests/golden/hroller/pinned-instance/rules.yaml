@@ -1,0 +1,4 @@
+rules:
+- name: licence
+  pin: [db]
+  to: [n1, n2]
