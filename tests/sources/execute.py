@@ -454,8 +454,9 @@ class Squeezing(MasterTest):
         wanted = self.succeed("hsqueeze", "-X", "--target-resources=0", master=theirs, htools=True)
         done = self.succeed("hsqueeze", "-X", "--target-resources=0", master=ours)
         self.assertEqual(done.stdout.split("Got job IDs")[0], wanted.stdout.split("Got job IDs")[0])
+        # The order differs, because one node is drained after the other.
         moves = [[jobs for jobs in master.sets if "instance_name" in jobs[0][0]] for master in (ours, theirs)]
-        self.assertEqual(*map(as_htools_submits, moves))
+        self.assertCountEqual(*map(as_htools_submits, moves))
         self.assertEqual(ours.nodes, theirs.nodes)
 
     def test_instance_that_arrives_just_before_the_drain(self):

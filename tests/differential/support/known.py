@@ -190,6 +190,8 @@ DIFFERENCES = [
                and_the_rest(maintenance_faults.squeeze_judge("drain"))),
     Difference("hsqueeze drains beside a DRBD instance without a secondary", "htools dies while it rebalances that instance",
                and_the_rest(maintenance_faults.missing_secondary_stays)),
+    Difference("hsqueeze keeps the nodes on if only a disk copy gets an instance off an offline node", "that repair is left to hbal",
+               and_the_rest(maintenance_faults.squeeze_judge("no copies"))),
     Difference("hsqueeze plans each node group alone", "htools moves instances across groups, and counts the capacity of other groups",
                and_the_rest(maintenance_faults.squeeze_judge("groups"))),
     Difference("a node that is powered off is not full", "htools wants it back right after it has powered it off",

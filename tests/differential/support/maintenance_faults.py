@@ -94,6 +94,10 @@ def is_shorter_drain(cluster, mine, theirs):
     return not mine.on and not theirs.on and only_drains and len(mine.off) >= max(1, len(theirs.off))
 
 
+def copies_off_an_offline_node(cluster, plan):
+    return not plan.on and any(cluster.nodes[cluster.instances[name].primary].is_off and "replace-disks" in dict(commands) for name, commands in plan.jobs)
+
+
 def corrections_of_squeeze(case, pair):
     """Why ours may differ; empty if it may not. In each group, it must be the plan of htools for that group alone, unless that one is at fault."""
     text = input_of(case, pair)
@@ -123,6 +127,8 @@ def corrections_of_squeeze(case, pair):
             reasons.add("idle moves" if faults == {maintenance.IDLE_MOVES} else "harm")
         elif is_shorter_drain(cluster, share_of(plan, cluster, uuid), their_plan):
             reasons.add("drain")
+        elif share_of(plan, cluster, uuid) == maintenance.Squeeze([], [], []) and copies_off_an_offline_node(cluster, their_plan):
+            reasons.add("no copies")
         else:
             return set()
     return reasons
