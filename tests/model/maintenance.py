@@ -125,6 +125,10 @@ class Site(Cluster):
 def squeeze_faults(text, plan, keeps_reserve=True):
     """The set of the kinds of harm that the plan does."""
     start, cluster, faults = Site(text), Site(text), set()
+    for site in (start, cluster):
+        for name, one in site.instances.items():
+            if one.template in SHARED and not any(site.allows(name, node) for node in site.nodes if node != one.primary):
+                one.template = "plain"  # No other node may take it over.
 
     def protection(now):
         return {(node, "ends a takeover") for node in now.takeovers()} | {(node, "breaks N+1") for node in now.online() if not now.shortfall(node)}

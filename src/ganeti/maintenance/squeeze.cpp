@@ -166,9 +166,14 @@ class GroupSqueezer {
   }
 
   /// Ganeti does not report the size of a node that is off, so only the next run can fill it.
-  [[nodiscard]] bool was_just_powered_on(NodeId id) const {
-    return !cluster_[id].is_offline && has_standby_tag(cluster_[id]) &&
-           start_[id].primaries.empty() && start_[id].secondaries.empty();
+  [[nodiscard]] bool fills_new_node(const Steps& steps) const {
+    const auto is_new = [&](NodeId id) {
+      return !id.is_none() && !cluster_[id].is_offline && has_standby_tag(cluster_[id]) &&
+             start_[id].primaries.empty() && start_[id].secondaries.empty();
+    };
+    return std::ranges::any_of(steps, [&](const BalanceStep& step) {
+      return is_new(step.after.primary) || is_new(step.after.secondary);
+    });
   }
 
   /// Powers on the shortest prefix of the candidates that is enough, or else all of them.
@@ -178,8 +183,10 @@ class GroupSqueezer {
     Expansion expansion{cause};
     const auto try_now = [&] {
       Attempt attempt{search.rebalance(plan_.cluster)};
-      // Keeping the goals takes several searches, which only a plan that can be the last is worth.
-      if (expansion.nodes.size() == candidates.size() || !shortage_in(attempt.moves.state, minimum))
+      // Keeping the goals takes several searches, which only a plan that can be used is worth.
+      const bool is_last = expansion.nodes.size() == candidates.size() &&
+                           (!candidates.empty() || fills_new_node(attempt.moves.steps));
+      if (is_last || !shortage_in(attempt.moves.state, minimum))
         attempt.moves = search.keeping_goals(plan_.cluster, std::move(attempt.moves));
       attempt.obstacle = shortage_in(attempt.moves.state, minimum);
       return attempt;
@@ -194,13 +201,8 @@ class GroupSqueezer {
     }
     plan_.reference_would_die = attempt.has_died();
 
-    const bool fills_new_node =
-        std::ranges::any_of(attempt.moves.steps, [&](const BalanceStep& step) {
-          const NodeId secondary = step.after.secondary;
-          return was_just_powered_on(step.after.primary) ||
-                 (!secondary.is_none() && was_just_powered_on(secondary));
-        });
-    if (!expansion.nodes.empty() || fills_new_node) {
+    const bool completes_power_on = fills_new_node(attempt.moves.steps);
+    if (!expansion.nodes.empty() || completes_power_on) {
       expansion.shortage = attempt.obstacle;
       append_all(plan_.steps, attempt.moves.steps);
       plan_.state = std::move(attempt.moves.state);
@@ -212,7 +214,7 @@ class GroupSqueezer {
       const double wanted = options_.minimal_resources;
       expansion.enough_for = largest_factor(plan_.cluster, plan_.state, part_, wanted);
       // With a factor that needs no further node, the next run would make no moves.
-      if (!fills_new_node &&
+      if (!completes_power_on &&
           expansion.enough_for <= largest_factor(cluster_, only_balanced, part_, wanted))
         expansion.enough_for = largest_factor(cluster_, start_, part_, wanted);
     }
