@@ -113,7 +113,8 @@ Index index_of(const Value& value) {
 
 void compare_metric(const std::string& name, const std::string& figure, const Value& planned,
                     const Value& found, std::vector<Drift>& drifts) {
-  if (equivalent(planned, found)) return;
+  // These Ganeti values follow from the instances, and plans of earlier releases lack them.
+  if (equivalent(planned, found) || figure.ends_with("_promised_bytes")) return;
   const auto* planned_map = planned.get<ValueMap>();
   const auto* found_map = found.get<ValueMap>();
   // A gauge is one figure.

@@ -11,6 +11,7 @@
 #include "plan/estimate.hpp"
 
 #include "ganeti/driver/hbal_groups.hpp"
+#include "ganeti/driver/hbal_scope.hpp"
 #include "ganeti/driver/option_tables.hpp"
 #include "ganeti/engine/crashes.hpp"
 #include "ganeti/planning/move_costs.hpp"
@@ -100,7 +101,8 @@ Exit deliver(const ganeti::Snapshot& snapshot, const ganeti::Part& part, const S
   // degraded.
   const auto execute =
       settings.request.limits.window.by_dependencies ? execute_by_dependencies : execute_balancing;
-  const Exit executed = execute(snapshot, steps, settings.tool.first_job_group, settings, output);
+  const Exit executed =
+      execute(snapshot, part, steps, settings.tool.first_job_group, settings, output);
   return executed == ballast::cli::kDone ? planned.status : executed;
 }
 
@@ -109,38 +111,19 @@ Exit balance_group(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
   const auto report =
       plan_group(snapshot, part, {}, settings, when_output_closes(settings), output);
   if (!report) return report.error();
-  warn_of_unfinished_drain(snapshot.cluster, report->result().state, part, settings, output);
+  warn_of_unfinished_drain(snapshot.cluster, report->result(), part, settings, output);
   const auto describe = [&] { return report->plan(); };
   return deliver(snapshot, part, report->result().steps, describe, settings, output);
 }
 
-Exit balance_groups(const ganeti::Snapshot& snapshot, const std::vector<GroupTurn>& turns,
+Exit balance_groups(const ganeti::Snapshot& snapshot, const std::vector<ganeti::Part>& groups,
                     const HbalSettings& settings, Output& output) {
-  ganeti::Snapshot now = snapshot;
-  Steps steps;
-  std::vector<plan::Plan> plans;
-  HbalSettings repairing = settings;
-  repairing.request.aim = ganeti::aim::RoutineRepair{};
-  for (const auto& [part, only_repairs] : turns) {
-    output.say("\n");
-    const auto report = plan_group(now, part, steps, only_repairs ? repairing : settings,
-                                   when_output_closes(settings), output);
-    if (!report) return report.error();
-    if (!only_repairs)
-      warn_of_unfinished_drain(now.cluster, report->result().state, part, settings, output);
-    plans.push_back(report->plan());
-    append_all(steps, report->result().steps);
-    // A placement rule can tie instances of different groups.
-    now.state = report->result().state;
-  }
-
-  if (!steps.empty()) {
-    output.say(
-        fmt::format("\nAll node groups: {}, about {}.\n", counted(steps.size(), "step"),
-                    duration_text(seconds_of(now.cluster, steps, settings.request.limits.window))));
-  }
-  const auto describe = [&] { return joined_plan(snapshot, turns, plans); };
-  return deliver(snapshot, ganeti::whole_part(now.cluster), steps, describe, settings, output);
+  if (settings.tool.explained_instance)
+    return explain_subject(snapshot, groups, settings, output).error_or(ballast::cli::kDone);
+  const ganeti::Part all = part_of_groups(snapshot, mapped(groups, &ganeti::Part::group));
+  const auto joined = plan_groups(snapshot, groups, all, settings, output);
+  if (!joined) return joined.error();
+  return deliver(snapshot, all, joined->steps, [&] { return joined->plan; }, settings, output);
 }
 
 }  // namespace
@@ -168,27 +151,29 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   }
   if (auto presented = present_cluster(*snapshot, settings, output); !presented)
     return presented.error();
-  if (const auto turns = turns_of_groups(*snapshot, settings); !turns.empty()) {
-    measure_copy_rates(*snapshot, settings);
-    return balance_groups(*snapshot, turns, settings, output);
+  const auto groups = groups_to_plan(*snapshot, settings, output);
+  if (!groups) return groups.error();
+  // A joined plan is always replayed by name.
+  const bool is_joined = groups->size() > 1;
+  if (is_joined) {
+    if (const auto unique = need_unique_names(*snapshot, output); !unique) return unique.error();
   }
-  const auto part = choose_group(*snapshot, settings.group, output);
-  if (!part) return part.error();
   // These two options get their aim only later.
   if (settings.tool.room || settings.tool.only_storage)
     ganeti::remove_crash_marks(snapshot->cluster);
-  ganeti::decide_recovery(*snapshot, *part, settings.request);
+  ganeti::decide_recovery(*snapshot, *groups, settings.request);
   // Even without a crashed node, -X must not report success while an instance is down.
   snapshot->cluster.is_recovering |= settings.request.aims_at<ganeti::aim::Recovery>();
   // The rates cost a query, so a greedy plan gets them only if it is limited by time or shows it.
   const ganeti::Window& window = settings.request.limits.window;
   const OutputSettings& how = settings.output;
   const bool shows_times =
-      !output.is_text() || how.report_file || how.plan_file || how.metrics_file;
+      is_joined || !output.is_text() || how.report_file || how.plan_file || how.metrics_file;
   if (shows_times || window.seconds || window.by_dependencies || settings.has_other_aim() ||
       !settings.request.aims_at<ganeti::aim::Greedy>())
     measure_copy_rates(*snapshot, settings);
-  return balance_group(*snapshot, *part, settings, output);
+  if (is_joined) return balance_groups(*snapshot, *groups, settings, output);
+  return balance_group(*snapshot, groups->front(), settings, output);
 }
 
 }  // namespace ballast::tools::hbal

@@ -14,6 +14,7 @@
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
 #include "ganeti/driver/delivery.hpp"
+#include "ganeti/driver/hbal_scope.hpp"
 #include "ganeti/driver/load.hpp"
 #include "ganeti/driver/option_tables.hpp"
 #include "ganeti/driver/sources.hpp"
@@ -194,6 +195,29 @@ OrExit<Snapshot> read_snapshot(const plan::Plan& plan, Settings settings, Output
                                        : load_snapshot(settings, output);
 }
 
+/// The groups that the plan records, or the whole cluster if it records none.
+OrExit<Part> planned_part(const plan::Plan& plan, const Snapshot& snapshot, Output& output) {
+  const Cluster& cluster = snapshot.cluster;
+  std::vector<std::string> names = typed_words(plan.cluster.find("group"));
+  append_all(names, typed_words(plan.cluster.find("groups")));
+  if (names.empty()) return whole_part(cluster);
+
+  std::vector<GroupId> groups;
+  for (const std::string& name : names) {
+    const auto is_planned = [&](const Group& known) { return is_called(known, name); };
+    if (std::ranges::none_of(cluster.groups, is_planned)) {
+      return std::unexpected(output.fail_at(
+          {fmt::format("the plan is for the node group {}, which this snapshot does not have",
+                       quoted(name)),
+           {}}));
+    }
+    auto part = choose_group(snapshot, name, output);
+    if (!part || names.size() == 1) return part;
+    groups.push_back(part->group);
+  }
+  return part_of_groups(snapshot, groups);
+}
+
 OrExit<PlanScene> scene_of(const plan::Plan& plan, OrExit<Snapshot> snapshot,
                            const Settings& settings, Output& output) {
   if (!snapshot) return std::unexpected(snapshot.error());
@@ -201,29 +225,14 @@ OrExit<PlanScene> scene_of(const plan::Plan& plan, OrExit<Snapshot> snapshot,
     return std::unexpected(unique.error());
   if (const auto limited = apply_limits(*snapshot, settings.limits, output); !limited)
     return std::unexpected(limited.error());
-  std::optional<std::string> group = settings.group;
-  const Value* planned_group = plan.cluster.find("group");
-  if (!group && planned_group != nullptr && planned_group->is_string()) {
-    group = *planned_group->get<std::string>();
-    const auto is_planned = [&](const Group& known) { return is_called(known, *group); };
-    if (std::ranges::none_of(snapshot->cluster.groups, is_planned)) {
-      return std::unexpected(output.fail_at(
-          {fmt::format("the plan is for the node group {}, which this snapshot does not have",
-                       quoted(*group)),
-           {}}));
-    }
-  }
-  Part part = whole_part(snapshot->cluster);
-  if (group) {
-    const auto chosen = choose_group(*snapshot, group, output);
-    if (!chosen) return std::unexpected(chosen.error());
-    part = *chosen;
-  }
+  auto part = settings.group ? choose_group(*snapshot, settings.group, output)
+                             : planned_part(plan, *snapshot, output);
+  if (!part) return std::unexpected(part.error());
   const Value* forced = plan.options.find("ignore-soft-errors");
   const bool force =
       settings.request.options.ignore_soft_errors || (forced != nullptr && *forced == Value(true));
   std::string mark = fingerprint(snapshot->cluster, snapshot->state);
-  return PlanScene{std::move(*snapshot), std::move(part), std::move(mark), force};
+  return PlanScene{std::move(*snapshot), std::move(*part), std::move(mark), force};
 }
 
 bool is_in_plan(const plan::Plan& plan, const Node& node) {

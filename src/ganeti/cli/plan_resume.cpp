@@ -10,6 +10,7 @@
 #include "ganeti/planning/move_costs.hpp"
 #include "ganeti/planning/node_step.hpp"
 #include "ganeti/planning/replay.hpp"
+#include "ganeti/planning/short_outage.hpp"
 #include "ganeti/planning/tier_step.hpp"
 #include "ganeti/score/metrics.hpp"
 #include "plan/effects.hpp"
@@ -35,10 +36,11 @@ struct Start {
 
 /// Whether an instance that a plan left behind has been moved or removed since. The block of a
 /// rolling reboot has a step, and lasts until that step is done.
-bool is_resolved(const plan::Blocked& blocked, const Cluster& cluster, const State& end) {
+bool is_resolved(const plan::Blocked& blocked, const Cluster& cluster, const State& end,
+                 const BalanceOptions& drain) {
   if (blocked.code != "STAYS" || blocked.step) return false;
   const auto index = resolve_name(cluster.instances, blocked.subject.name);
-  return !index || !is_left_behind(cluster, end, InstanceId(*index));
+  return !index || !blocks_drain(cluster, end, InstanceId(*index), drain);
 }
 
 /// Everything in a plan that depends on where it begins. Problems carry the new plan's numbers.
@@ -52,17 +54,24 @@ std::vector<plan::StepProblem> complete(plan::Plan& plan, const PlanScene& scene
   plan.fingerprint = scene.fingerprint;
   plan.now.clear();
   count_reboots(plan);
+  const BalanceOptions drain = drain_options_of(plan);
   std::erase_if(plan.blocked, [&](const plan::Blocked& blocked) {
-    return is_resolved(blocked, state.cluster(), state.state());
+    return is_resolved(blocked, state.cluster(), state.state(), drain);
   });
   plan.result = plan::outcome_of(plan);
   std::erase_if(plan.warnings, [](const plan::Warning& old) {
     return old.code == "LEFT_ON_OFFLINE" || old.code == "LONG_OUTAGE" || old.code == "STAYS_DOWN" ||
-           old.code == "PARTLY_DONE";
+           old.code == "PARTLY_DONE" || old.code == "NO_MIRROR";
   });
   if (const auto down = still_down_warning(state.cluster(), state.state(), scene.part))
     plan.warnings.insert(plan.warnings.begin(), *down);
-  if (plan.blocked.empty()) warn_of_staying(state.cluster(), state.state(), scene.part, plan);
+  const bool is_blocked = std::ranges::any_of(scene.part.instances, [&](InstanceId id) {
+    return blocks_drain(state.cluster(), state.state(), id, drain);
+  });
+  if (is_blocked && plan.blocked.empty())
+    warn_of_staying(state.cluster(), state.state(), scene.part, plan);
+  if (is_short_outage(drain))
+    warn_of_missing_mirrors(state.cluster(), state.state(), scene.part, plan);
   check_goals(start.cluster, start.state, scene.part, plan);
   plan.objects = inventory(start.cluster, start.state, scene.part);
   plan.before = node_summary(start.cluster, start.state, scene.part);
@@ -257,7 +266,8 @@ void block_on_left_out(const plan::Plan& plan, const std::vector<plan::StepProbl
         const plan::Subject& subject = plan.steps[static_cast<std::size_t>(one.step) - 1].subject;
         if (subject.kind != "instance") return true;
         const auto index = resolve_name(now.cluster.instances, subject.name);
-        return index && (!is_drain || is_left_behind(now.cluster, now.state, InstanceId(*index)));
+        return index && (!is_drain || blocks_drain(now.cluster, now.state, InstanceId(*index),
+                                                   drain_options_of(plan)));
       },
       [](const plan::StepProblem& one) { return std::to_string(one.step); });
   if (missed.empty()) return;

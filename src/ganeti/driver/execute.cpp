@@ -34,8 +34,8 @@ namespace ballast::ganeti::cli {
 /// request to stop, the remaining phases do nothing.
 class Execution {
  public:
-  /// The run answers for the nodes of `group`, or for all nodes if there is none.
-  Execution(const Snapshot& snapshot, GroupId group, const std::string& comment,
+  /// The run answers for the nodes of `part`.
+  Execution(const Snapshot& snapshot, const Part& part, const std::string& comment,
             const Settings& settings, Output& output);
 
   /// `move` then runs the steps by dependencies, and each step counts as a job set.
@@ -64,7 +64,8 @@ class Execution {
                        const EndedJob& job);
   /// What a recovery has left undone, with the reasons.
   [[nodiscard]] std::vector<std::string> outages() const;
-  Status await_mirrors(const NameSet& instances);
+  /// `accepts_offline`: it is no fault that a node of a mirror is offline.
+  Status await_mirrors(const NameSet& instances, bool accepts_offline = true);
   Status switch_power(const std::vector<std::string>& nodes, std::string_view command);
   Status mark_online(std::vector<std::string> nodes);
   Status retire(const std::vector<std::string>& nodes, bool as_offline);
@@ -94,16 +95,6 @@ class Execution {
 
 namespace {
 
-/// None if the settings name no group and the plan has no steps.
-GroupId balanced_group(const Cluster& cluster, const std::vector<BalanceStep>& steps,
-                       const Settings& settings) {
-  if (!steps.empty()) return cluster[steps.front().before.primary].group;
-  for (std::size_t i = 0; i < cluster.groups.size() && settings.group; ++i) {
-    if (is_called(cluster.groups[i], *settings.group)) return GroupId(i);
-  }
-  return {};
-}
-
 std::vector<std::string> names_of_nodes(const Cluster& cluster, std::span<const NodeId> nodes) {
   return mapped(nodes, [&](NodeId node) { return cluster[node].name; });
 }
@@ -116,19 +107,19 @@ std::size_t count_sets(const Cluster& cluster, const std::vector<BalanceStep>& s
 
 }  // namespace
 
-Exit execute_balancing(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
-                       bool first_set_only, const Settings& settings, Output& output) {
-  Execution run(snapshot, balanced_group(snapshot.cluster, steps, settings), "rebalancing via hbal",
-                settings, output);
+Exit execute_balancing(const Snapshot& snapshot, const Part& part,
+                       const std::vector<BalanceStep>& steps, bool first_set_only,
+                       const Settings& settings, Output& output) {
+  Execution run(snapshot, part, "rebalancing via hbal", settings, output);
   Status status = run.begin(count_sets(snapshot.cluster, steps, {}));
   if (status) status = run.move(steps, first_set_only);
   return run.end(status);
 }
 
-Exit execute_by_dependencies(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
-                             bool first_set_only, const Settings& settings, Output& output) {
-  Execution run(snapshot, balanced_group(snapshot.cluster, steps, settings), "rebalancing via hbal",
-                settings, output);
+Exit execute_by_dependencies(const Snapshot& snapshot, const Part& part,
+                             const std::vector<BalanceStep>& steps, bool first_set_only,
+                             const Settings& settings, Output& output) {
+  Execution run(snapshot, part, "rebalancing via hbal", settings, output);
   run.use_dependencies();
   return run.end(run.begin(steps.size()).and_then([&] { return run.move(steps, first_set_only); }));
 }
@@ -139,7 +130,7 @@ Exit execute_squeeze(const Snapshot& snapshot, std::span<const NodeId> on,
   std::vector<std::string> aims;
   if (!on.empty() || off.empty()) aims.push_back(fmt::format("expanding by {} nodes", on.size()));
   if (!off.empty()) aims.push_back(fmt::format("condensing by {} nodes", off.size()));
-  Execution run(snapshot, {}, join(aims, ", "), settings, output);
+  Execution run(snapshot, whole_part(snapshot.cluster), join(aims, ", "), settings, output);
   const Cluster& cluster = snapshot.cluster;
   Status status = run.begin(count_sets(cluster, steps, on) + count_sets(cluster, {}, off));
   if (status) status = run.power_on(names_of_nodes(cluster, on));
@@ -271,7 +262,7 @@ std::size_t recovery_length(const Cluster& cluster, const std::vector<BalanceSte
 
 }  // namespace
 
-Execution::Execution(const Snapshot& snapshot, GroupId group, const std::string& comment,
+Execution::Execution(const Snapshot& snapshot, const Part& part, const std::string& comment,
                      const Settings& settings, Output& output)
     : snapshot_(snapshot),
       settings_(settings),
@@ -282,8 +273,8 @@ Execution::Execution(const Snapshot& snapshot, GroupId group, const std::string&
       lock_(socket_of(settings)),
       runner_(master_, comment, settings, output),
       watch_(master_, runner_) {
-  for (const Node& node : snapshot.cluster.nodes) {
-    if (!group.is_none() && node.group != group) continue;
+  for (const NodeId id : part.nodes) {
+    const Node& node = snapshot.cluster[id];
     nodes_.insert(node.name);
     groups_.insert(snapshot.cluster[node.group].name);
   }
@@ -477,7 +468,9 @@ std::vector<std::string> Execution::outages() const {
     const bool has_failed = row->second[1] == Value(text_of(InstanceStatus::ErrorDown));
     const bool has_stayed =
         is_down(cluster, id, snapshot_.state[id]) && row->second[2] == Value(home.name);
-    if (needs_recovery(cluster, id, planned_[id]) && !setbacks_.contains(id)) {
+    const bool may_stay = leaves_secondaries(settings_.request) &&
+                          !blocks_drain(cluster, planned_, id, settings_.request.options);
+    if (needs_recovery(cluster, id, planned_[id]) && !may_stay && !setbacks_.contains(id)) {
       const Part part = part_of(cluster, planned_, home.group);
       lines.push_back(row->first + " " +
                       why_unrecovered(cluster, planned_, part, settings_.request.options, id).text);
@@ -531,12 +524,13 @@ Status Execution::end_moves(std::span<const BalanceStep> set,
 
 // A failover from an offline node leaves the instance without a mirror until a later step replaces
 // that node. The final verification reports it if no step does.
-Status Execution::await_mirrors(const NameSet& instances) {
+Status Execution::await_mirrors(const NameSet& instances, bool accepts_offline) {
   auto faults = watch_.wait_for_mirrors(instances);
   if (!faults) return fail(faults.error());
-  std::erase_if(*faults, [](const MirrorFault& fault) {
-    return fault.kind == MirrorFault::Kind::NodeOffline;
-  });
+  if (accepts_offline)
+    std::erase_if(*faults, [](const MirrorFault& fault) {
+      return fault.kind == MirrorFault::Kind::NodeOffline;
+    });
   if (faults->empty()) return {};
   return fail(faults_text(*faults));
 }
@@ -646,10 +640,9 @@ Status Execution::switch_power(const std::vector<std::string>& nodes, std::strin
 Status Execution::verify() {
   const NameSet instances = watch_.instances_on(nodes_);
   if (Status same = watch_.confirm(nodes_, instances); !same) return same;
-  const auto faults = watch_.wait_for_mirrors(instances);
-  if (!faults) return fail(faults.error());
-  if (!faults->empty()) return fail(faults_text(*faults));
-  return watch_.ping(nodes_).and_then([&] { return watch_.compare(nodes_); });
+  return await_mirrors(instances, leaves_secondaries(settings_.request))
+      .and_then([&] { return watch_.ping(nodes_); })
+      .and_then([&] { return watch_.compare(nodes_); });
 }
 
 // This bypasses Output::fail, because a JSON plan is already on standard output.

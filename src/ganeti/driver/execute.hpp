@@ -21,14 +21,17 @@
 
 namespace ballast::ganeti::cli {
 
-/// hbal -X. With `first_set_only`, only the first job set is submitted.
-Exit execute_balancing(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
-                       bool first_set_only, const Settings& settings, Output& output);
+/// hbal -X. It locks and verifies the groups of `part`. With `first_set_only`, only the first job
+/// set is submitted.
+Exit execute_balancing(const Snapshot& snapshot, const Part& part,
+                       const std::vector<BalanceStep>& steps, bool first_set_only,
+                       const Settings& settings, Output& output);
 
 /// The same, but each step starts as soon as those that it depends on are done, with at most
 /// OutputSettings::parallel copies at a time. The checks of a job set precede each step.
-Exit execute_by_dependencies(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
-                             bool first_set_only, const Settings& settings, Output& output);
+Exit execute_by_dependencies(const Snapshot& snapshot, const Part& part,
+                             const std::vector<BalanceStep>& steps, bool first_set_only,
+                             const Settings& settings, Output& output);
 
 /// hsqueeze -X. Powers the nodes `on` on, marks each online once it has booted, and makes the
 /// moves. Then it drains the nodes `off`, and powers them off if they are still empty.

@@ -24,6 +24,7 @@
 #include "ganeti/optimizer/improve.hpp"
 #include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/repair.hpp"
+#include "ganeti/planning/short_outage.hpp"
 #include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti::cli {
@@ -103,8 +104,6 @@ class BalanceReport {
   [[nodiscard]] std::string summary() const;
   /// "Original: mem=... disk=...", "Final: ...".
   [[nodiscard]] std::string totals() const;
-  /// To standard output where `file` is empty or "-", else to that file.
-  OrExit<void> print_commands(const std::string& file, Output& output) const;
   /// Without what deliver_plan adds.
   [[nodiscard]] plan::Plan plan() const;
 
@@ -120,20 +119,27 @@ class BalanceReport {
   std::vector<std::vector<std::size_t>> job_sets_;
 };
 
-/// What --explain says about one instance of the group; an error names the instance that is not
-/// there.
-OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part,
-                              const HbalSettings& settings, Output& output);
+/// The commands of -C and the final snapshot of -S, if the settings ask for them.
+OrExit<void> write_results(const Snapshot& snapshot, const Part& part, const Steps& steps,
+                           const State& after, const HbalSettings& settings, Output& output);
+
+/// What --explain says about an instance or a node of the groups, or about the groups themselves.
+OrExit<void> explain_subject(const Snapshot& snapshot, std::span<const Part> groups,
+                             const HbalSettings& settings, Output& output);
 
 /// The plan of a cluster without instances.
 plan::Plan empty_plan(const HbalSettings& settings);
 
 /// Writes one line to standard error for each node that is being drained (by -O, by -E or in
-/// Ganeti) and still has instances in the state `after` the plan.
-void warn_of_unfinished_drain(const Cluster& cluster, const State& after, const Part& part,
+/// Ganeti) and still has instances after the plan. For a short outage, it adds the way back.
+void warn_of_unfinished_drain(const Cluster& cluster, const BalanceResult& result, const Part& part,
                               const Settings& settings, Output& output);
 
 // The run for one node group. `earlier` are the steps of other groups, which count for the limits.
+
+/// The aim of --only-storage. Fails if no online node of the part has the unit.
+OrExit<aim::EvenUnit> even_unit_aim(const Cluster& cluster, const Part& part,
+                                    const StorageKey& unit, Output& output);
 
 /// Completes the request of the settings, and gives it to the engine.
 OrExit<BalanceReport> find_plan(const Snapshot& snapshot, const Part& part, const Steps& earlier,
@@ -225,6 +231,11 @@ std::vector<InstanceId> held_instances(const Snapshot& snapshot, const Part& par
 /// Whether the steps of a plan may exceed soft limits.
 inline bool is_forced(const Cluster& cluster, const Settings& settings) {
   return settings.request.options.ignore_soft_errors || cluster.is_recovering;
+}
+
+/// Whether the DRBD secondaries may stay on the offline nodes. A recovery needs its mirrors.
+inline bool leaves_secondaries(const MoveRequest& request) {
+  return is_short_outage(request.options) && !request.aims_at<aim::Recovery>();
 }
 
 /// "Start 3 of 4 instances that are down, and restore 7 of 7 mirrors."

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 
+#include "core/collect.hpp"
 #include "core/contains.hpp"
 #include "core/file.hpp"
 #include "core/numbers.hpp"
@@ -12,6 +14,7 @@
 #include "ganeti/balance/balance.hpp"
 #include "ganeti/driver/delivery.hpp"
 #include "ganeti/driver/hbal.hpp"
+#include "ganeti/driver/hbal_scope.hpp"
 #include "ganeti/driver/tables.hpp"
 #include "ganeti/explain/drain.hpp"
 #include "ganeti/explain/explain.hpp"
@@ -46,23 +49,6 @@ std::string document(const Cluster& cluster, const Explanation& explanation) {
     for (const auto& [key, fact] : *map) value.set(key, fact);
   }
   return report::value_to_json(value);
-}
-
-/// "node=NAME", or a name that no instance has.
-std::optional<NodeId> named_node(const Cluster& cluster, const Part& part, std::string_view text) {
-  constexpr std::string_view kKind = "node=";
-  if (text.starts_with(kKind)) text.remove_prefix(kKind.size());
-  const auto index = resolve_name(cluster.nodes, text);
-  if (!index || !contains(part.nodes, NodeId(*index))) return std::nullopt;
-  return NodeId(*index);
-}
-
-/// "group", "group=NAME" or the name alone: the group that is looked at.
-bool is_group(const Cluster& cluster, const Part& part, std::string_view text) {
-  constexpr std::string_view kKind = "group=";
-  if (text == "group") return true;
-  if (text.starts_with(kKind)) text.remove_prefix(kKind.size());
-  return is_called(cluster[part.group], text);
 }
 
 report::Document started_document(const Snapshot& snapshot, const HbalSettings& settings) {
@@ -133,35 +119,41 @@ void add_fate(const Snapshot& snapshot, const Part& part, const BalanceOptions& 
   explanation.in_plan = std::move(text);
 }
 
-/// None: the text names no node and no group.
-std::optional<OrExit<void>> explain_place(const Snapshot& snapshot, const Part& part,
-                                          const HbalSettings& settings, const std::string& text,
-                                          Output& output) {
+OrExit<void> say_node(const Snapshot& snapshot, const Part& part, NodeId node,
+                      const HbalSettings& settings, Output& output) {
+  const Cluster& cluster = snapshot.cluster;
+  const State& state = snapshot.state;
+  const OutputSettings& how = settings.output;
+  const bool is_drain = cluster[node].is_offline && !output.json() &&
+                        !(state[node].primaries.empty() && state[node].secondaries.empty()) &&
+                        !starts_with_repair(snapshot, part);
+  // The remedies of single instances would only mislead beside those of the whole drain.
+  const bool shows_singles = !is_drain || how.verbosity > 1;
+  std::vector<InstanceAtPlace> all;
+  if (shows_singles || how.wants_page() || how.metrics_file)
+    all = explain_node(cluster, state, part, settings.request.options, node);
+  std::string answer;
+  if (is_drain)
+    answer = drain_explanation_text(cluster, state, part, settings.request.options, node);
+  if (shows_singles)
+    answer += (is_drain ? "\n" : "") + node_explanation_text(cluster, state, node, all);
+  return say_place(snapshot, settings, "node", cluster[node].name, answer, all, output);
+}
+
+OrExit<void> say_groups(const Snapshot& snapshot, std::span<const Part> groups,
+                        const HbalSettings& settings, Output& output) {
   constexpr std::size_t kMost = 10;
   const Cluster& cluster = snapshot.cluster;
   const State& state = snapshot.state;
-  if (const auto node = named_node(cluster, part, text)) {
-    const OutputSettings& how = settings.output;
-    const bool is_drain = cluster[*node].is_offline && !output.json() &&
-                          !(state[*node].primaries.empty() && state[*node].secondaries.empty()) &&
-                          !starts_with_repair(snapshot, part);
-    // The remedies of single instances would only mislead beside those of the whole drain.
-    const bool shows_singles = !is_drain || how.verbosity > 1;
-    std::vector<InstanceAtPlace> all;
-    if (shows_singles || how.wants_page() || how.metrics_file)
-      all = explain_node(cluster, state, part, settings.request.options, *node);
-    std::string answer;
-    if (is_drain)
-      answer = drain_explanation_text(cluster, state, part, settings.request.options, *node);
-    if (shows_singles)
-      answer += (is_drain ? "\n" : "") + node_explanation_text(cluster, state, *node, all);
-    return say_place(snapshot, settings, "node", cluster[*node].name, answer, all, output);
-  }
-  if (!is_group(cluster, part, text)) return std::nullopt;
-  const auto all = explain_group(cluster, state, part, settings.request.options, kMost);
-  std::string answer = group_explanation_text(cluster, state, part, all);
-  // Without this, a single forbidden move would look like the way to a better score.
-  if (!starts_with_repair(snapshot, part) && !output.json()) {
+  std::vector<InstanceAtPlace> all;
+  std::vector<std::string> answers;
+  for (const Part& part : groups) {
+    const auto found = explain_group(cluster, state, part, settings.request.options, kMost);
+    append_all(all, found);
+    std::string& answer = answers.emplace_back(group_explanation_text(cluster, state, part, found));
+    if (starts_with_repair(snapshot, part) || output.json()) continue;
+
+    // Without this, a single forbidden move would look like the way to a better score.
     const BalanceResult plan = balance(cluster, state, part, settings.request.options);
     answer.insert(
         answer.find('\n') + 1,
@@ -170,28 +162,15 @@ std::optional<OrExit<void>> explain_place(const Snapshot& snapshot, const Part& 
             : fmt::format("The default plan reaches {} with allowed moves alone.\n",
                           fixed(plan.score_after, 4)));
   }
-  return say_place(snapshot, settings, "group", cluster[part.group].name, answer, all, output);
+  const std::string names =
+      joined(groups, ", ", [&](const Part& part) { return cluster[part.group].name; });
+  return say_place(snapshot, settings, "group", names, join(answers, "\n"), all, output);
 }
 
-}  // namespace
-
-OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part,
-                              const HbalSettings& settings, Output& output) {
-  const std::string& text = *settings.tool.explained_instance;
-  const auto index = resolve_name(snapshot.cluster.instances, text);
-  const bool is_there = index && contains(part.instances, InstanceId(*index));
-  if (!is_there) {
-    if (auto told = explain_place(snapshot, part, settings, text, output)) return *told;
-    std::string hint = near_name(text, snapshot.cluster.instances);
-    if (hint.empty() && !index) hint = near_name(text, snapshot.cluster.nodes);
-    return std::unexpected(output.fail_at(
-        Error{fmt::format("option --explain: {}: no such instance or node in group {}{}",
-                          quoted(text), snapshot.cluster[part.group].name, hint),
-              {},
-              Fault::Input}));
-  }
+OrExit<void> say_instance(const Snapshot& snapshot, const Part& part, InstanceId id,
+                          const HbalSettings& settings, Output& output) {
   Explanation explanation =
-      explain(snapshot.cluster, snapshot.state, part, settings.request.options, InstanceId(*index));
+      explain(snapshot.cluster, snapshot.state, part, settings.request.options, id);
   if (!output.json()) add_fate(snapshot, part, settings.request.options, explanation);
   output.say(fitted(settings.output.verbosity > 1
                         ? explanation_text(snapshot.cluster, explanation)
@@ -205,6 +184,34 @@ OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part,
   return deliver_document(
       explanation_document(started_document(snapshot, settings), snapshot.cluster, explanation),
       [&] { return explanation_page(snapshot, explanation); }, how, output);
+}
+
+}  // namespace
+
+OrExit<void> explain_subject(const Snapshot& snapshot, std::span<const Part> groups,
+                             const HbalSettings& settings, Output& output) {
+  assert(!groups.empty());
+  const Cluster& cluster = snapshot.cluster;
+  const std::string& text = *settings.tool.explained_instance;
+  const auto index = resolve_name(cluster.instances, text);
+  const auto node = explained_node(cluster, text);
+  for (const Part& part : groups) {
+    if (index && contains(part.instances, InstanceId(*index)))
+      return say_instance(snapshot, part, InstanceId(*index), settings, output);
+    if (node && contains(part.nodes, *node))
+      return say_node(snapshot, part, *node, settings, output);
+  }
+  const Group& first = cluster[groups.front().group];
+  if (text == "group" || is_explained_group(first, text))
+    return say_groups(snapshot, groups, settings, output);
+
+  std::string hint = near_name(text, cluster.instances);
+  if (hint.empty() && !index) hint = near_name(text, cluster.nodes);
+  return std::unexpected(output.fail_at(
+      Error{fmt::format("option --explain: {}: no such instance or node{}{}", quoted(text),
+                        groups.size() == 1 ? " in group " + first.name : "", hint),
+            {},
+            Fault::Input}));
 }
 
 namespace {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// hbal --minimize without -G: one plan for all node groups.
+// One plan of hbal for several node groups.
 //
 // Each group is planned alone, because no instance leaves its group. The plans are then joined, so
 // that a run has one verdict, one window and one limit on parallel transfers. The first plans may
-// use up these limits, so the repairs of all groups come before the balancing of any.
+// use up these limits, and a script runs them in order. So the instances that are down start before
+// any group copies a disk, and the repairs of all groups come before the balancing of any.
 #pragma once
 
 #include <vector>
@@ -12,17 +13,13 @@
 
 namespace ballast::ganeti::cli {
 
-/// One of the plans to join.
-struct GroupTurn {
-  Part part;
-  bool only_repairs = false;  ///< A later turn balances the group.
+struct JoinedPlan {
+  Steps steps;
+  plan::Plan plan;  ///< It has no score, which only a group has.
 };
 
-/// The turns of the groups that have instances. Empty if the run is for a single group.
-std::vector<GroupTurn> turns_of_groups(const Snapshot& snapshot, const HbalSettings& settings);
-
-/// `plans` has one plan for each of `turns`. The result has no score, which only a group has.
-plan::Plan joined_plan(const Snapshot& snapshot, const std::vector<GroupTurn>& turns,
-                       std::vector<plan::Plan> plans);
+/// Like plan_group(), for at least two groups. `all` has their nodes and instances.
+OrExit<JoinedPlan> plan_groups(const Snapshot& snapshot, const std::vector<Part>& groups,
+                               const Part& all, const HbalSettings& settings, Output& output);
 
 }  // namespace ballast::ganeti::cli

@@ -119,10 +119,8 @@ std::string recovery_headline(const Snapshot& snapshot, const Part& part, const 
   const auto [still_down, still_bare] = faults_in(after);
   std::string text =
       down + bare == 0
-          ? fmt::format(
-                "No instance of node group {} is down or without a mirror because of a "
-                "crashed node.",
-                cluster[part.group].name)
+          ? fmt::format("No instance{} is down or without a mirror because of a crashed node.",
+                        part.group.is_none() ? "" : " of node group " + cluster[part.group].name)
           : fmt::format("Start {} of {} that {} down, and restore {} of {}.", down - still_down,
                         ballast::counted(down, "instance"), of_count(down, "is", "are"),
                         bare - still_bare, ballast::counted(bare, "mirror"));

@@ -8,7 +8,6 @@
 #include <set>
 
 #include "core/collect.hpp"
-#include "core/file.hpp"
 #include "core/find.hpp"
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
@@ -70,8 +69,8 @@ std::vector<UnitSpread> unit_spreads(const Cluster& cluster, const State& state,
     UnitSpread spread{unit};
     for (const NodeId node : target_nodes(cluster, part)) {
       const auto free = unit_fraction(cluster, cluster[node], state[node], unit);
-      if (!free || !std::isfinite(free->now)) continue;
-      const double used = 1 - free->now;
+      if (!free || !std::isfinite(free->forth)) continue;
+      const double used = 1 - free->forth;
       if (spread.fullest.is_none() || used > spread.most)
         std::tie(spread.fullest, spread.most) = std::pair(node, used);
       if (spread.emptiest.is_none() || used < spread.least)
@@ -271,33 +270,6 @@ std::string BalanceReport::totals() const {
          totals_line("Final:    ", snapshot_.cluster, result().state, part_);
 }
 
-OrExit<void> BalanceReport::print_commands(const std::string& file, Output& output) const {
-  const bool first_only = settings_.tool.first_job_group;
-  auto sets = job_sets_;
-  if (first_only && sets.size() > 1) sets.resize(1);
-  const Cluster& cluster = snapshot_.cluster;
-  const auto lines = job_set_lines(result().steps, sets, [&](const BalanceStep& step) {
-    // The commands of htools would restart an instance that an earlier step has started.
-    // They would also migrate from a crashed node if the snapshot says that the instance runs.
-    const bool was_down = is_down(cluster, step.instance, snapshot_.state[step.instance]);
-    if ((was_down && is_recovered(cluster, step.instance, step.before)) ||
-        (cluster[step.before.primary].has_crashed && cluster[step.instance].is_running()))
-      return guarded_commands(cluster, step.instance, step.move, step.before, step.after);
-    return commands_of(cluster, step.instance, step.move, step.after);
-  });
-  if (file.empty() || file == "-") {
-    const std::string_view heading =
-        first_only ? "First set of jobs:" : "Commands to run to reach the above solution:";
-    output.say(fmt::format("\n{}\n{}", heading, commands_for_people(lines)));
-    return {};
-  }
-  if (const auto written = write_file_raw(file, commands_script(lines)); !written) {
-    return std::unexpected(output.fail_on_file(file, written.error()));
-  }
-  output.say(fmt::format("The commands have been written to file '{}'\n", file));
-  return {};
-}
-
 plan::Plan BalanceReport::plan() const {
   plan::Plan plan = balance_plan(snapshot_.cluster, snapshot_.state, part_, result(), job_sets_,
                                  is_forced(snapshot_.cluster, settings_));
@@ -314,7 +286,7 @@ plan::Plan BalanceReport::plan() const {
   const bool seeks_headroom = request.aims_at<aim::Headroom>() && !found_.is_skipped;
   if (seeks_headroom) plan.headline = headroom_headline(snapshot_, part_, result().state, plan);
   const auto stays = [&](InstanceId id) {
-    return is_left_behind(snapshot_.cluster, result().state, id);
+    return blocks_drain(snapshot_.cluster, result().state, id, request.options);
   };
   if (plan.steps.empty() &&
       (!found_.blocked.empty() || std::ranges::any_of(part_.instances, stays) ||
@@ -381,7 +353,13 @@ plan::Plan BalanceReport::plan() const {
 
 void BalanceReport::add_staying(plan::Plan& plan) const {
   const Cluster& cluster = snapshot_.cluster;
-  plan.blocked = staying_instances(cluster, result().state, part_, settings_.request.options);
+  const BalanceOptions& options = settings_.request.options;
+  plan.blocked = staying_instances(cluster, result().state, part_, options);
+  if (is_short_outage(options)) {
+    warn_of_missing_mirrors(cluster, result().state, part_, plan);
+    for (std::string& command : commands_back(cluster, result().steps))
+      plan.notes.push_back({"MOVE_BACK_COMMAND", std::move(command)});
+  }
   if (plan.blocked.empty()) {
     std::vector<std::string> drained;
     for (const NodeId id : part_.nodes) {
@@ -389,10 +367,13 @@ void BalanceReport::add_staying(plan::Plan& plan) const {
       if (cluster[id].is_offline && !(node.primaries.empty() && node.secondaries.empty()))
         drained.push_back(cluster[id].alias);
     }
-    if (drained.empty()) plan.headline += " No instance is on an offline or drained node (see -O).";
-    if (!plan.steps.empty() && !drained.empty())
-      plan.headline =
-          fmt::format("Drain {} completely. {}", ballast::listed(drained), plan.headline);
+    if (drained.empty()) {
+      plan.headline += " No instance is on an offline or drained node (see -O).";
+    } else if (is_short_outage(options)) {
+      plan.headline.insert(0, fmt::format("No primary instance stays on {}. ", listed(drained)));
+    } else if (!plan.steps.empty()) {
+      plan.headline.insert(0, fmt::format("Drain {} completely. ", listed(drained)));
+    }
     return;
   }
   // Once is enough, because the answer covers all instances of the node.
@@ -408,8 +389,8 @@ void BalanceReport::add_staying(plan::Plan& plan) const {
          {}});
   }
   plan.result = plan::Outcome::Blocked;
-  plan.headline =
-      staying_headline(cluster, snapshot_.state, result().state, part_) + ". " + plan.headline;
+  plan.headline = staying_headline(cluster, snapshot_.state, result().state, part_, options) +
+                  ". " + plan.headline;
 }
 
 plan::Plan empty_plan(const HbalSettings& settings) {
@@ -580,29 +561,40 @@ std::string initial_score_text(const Snapshot& snapshot, const Part& part, int v
                      score_table(snapshot.cluster, detail));
 }
 
-void warn_of_unfinished_drain(const Cluster& cluster, const State& after, const Part& part,
+void warn_of_unfinished_drain(const Cluster& cluster, const BalanceResult& result, const Part& part,
                               const Settings& settings, Output& output) {
   // The summary already starts with these instances.
   const bool is_in_summary =
       settings.output.format == Format::Brief && !settings.output.output_file;
   if (settings.output.verbosity == 0 || is_in_summary) return;
+  const State& after = result.state;
+  const bool is_short = leaves_secondaries(settings.request);
   for (const NodeId id : part.nodes) {
     const Node& node = cluster[id];
     const bool is_named = is_named_offline(cluster, id, settings);
     if (!node.is_offline || !(is_named || node.is_drained || settings.request.options.evacuation))
       continue;
     std::vector<std::string> names;
+    bool is_complete = is_short;
     for (const InstanceId i : part.instances) {
       if (after[i].primary == id) {
         names.push_back(fmt::format("{} ({})", cluster[i].name, text_of(cluster[i].disk_template)));
+        is_complete = false;
       } else if (after[i].secondary == id) {
         names.push_back(cluster[i].name + " (DRBD secondary)");
       }
     }
     if (names.empty()) continue;
-    output.note(
-        fmt::format("Warning: the plan leaves {} on {}: {}. Use --explain NAME to see why.\n",
-                    counted(names.size(), "instance"), node.name, listed(names)));
+    output.note(fmt::format("Warning: the plan leaves {} on {}: {}. {}.\n",
+                            counted(names.size(), "instance"), node.name, listed(names),
+                            is_complete ? "These mirrors are missing while the node is off"
+                                        : "Use --explain NAME to see why"));
+  }
+
+  // Once the instances have moved, no later run can tell where they came from.
+  if (is_short && settings.execute && output.is_text() && !result.steps.empty()) {
+    output.note(fmt::format("To move the instances back after the outage, run:\n  {}\n",
+                            join(commands_back(cluster, result.steps), "\n  ")));
   }
 }
 

@@ -140,7 +140,7 @@ Result<MoveAim> growth_aim(const Snapshot& snapshot, const Part& part, const Hba
     return fail(fmt::format("{}: {}", cluster[id].name, why));
   };
   if (primary.group != part.group)
-    return unknown("it is in another node group; give -G " + cluster[primary.group].name);
+    return unknown("it is in the node group " + cluster[primary.group].name + "; omit -G");
   if (cluster[id].is_forthcoming) return unknown("it does not exist yet");
   if (is_left_behind(cluster, snapshot.state, id))
     return unknown("it is on an offline or drained node; run hbal -E first");

@@ -2,10 +2,14 @@
 // The run of hbal for one node group, in the order in which htools prints it.
 #include <fmt/format.h>
 
+#include "core/file.hpp"
 #include "core/terminal_layout.hpp"
 #include "ganeti/driver/hbal.hpp"
 #include "ganeti/driver/load.hpp"
 #include "ganeti/driver/tables.hpp"
+#include "ganeti/planning/move_costs.hpp"
+#include "ganeti/planning/move_step.hpp"
+#include "ganeti/planning/recovery.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -28,6 +32,34 @@ OrExit<void> print_listings(const Cluster& cluster, const State& state, const Pa
   return {};
 }
 
+/// To standard output if `file` is empty or "-", and otherwise to that file.
+OrExit<void> print_job_sets(const Snapshot& snapshot, const Steps& steps, bool first_only,
+                            const std::string& file, Output& output) {
+  const Cluster& cluster = snapshot.cluster;
+  auto sets = job_sets(cluster, steps);
+  if (first_only && sets.size() > 1) sets.resize(1);
+  const auto lines = job_set_lines(steps, sets, [&](const BalanceStep& step) {
+    // The commands of htools would restart an instance that an earlier step has started.
+    // They would also migrate from a crashed node if the snapshot says that the instance runs.
+    const bool was_down = is_down(cluster, step.instance, snapshot.state[step.instance]);
+    if ((was_down && is_recovered(cluster, step.instance, step.before)) ||
+        (cluster[step.before.primary].has_crashed && cluster[step.instance].is_running()))
+      return guarded_commands(cluster, step.instance, step.move, step.before, step.after);
+    return commands_of(cluster, step.instance, step.move, step.after);
+  });
+  if (file.empty() || file == "-") {
+    const std::string_view heading =
+        first_only ? "First set of jobs:" : "Commands to run to reach the above solution:";
+    output.say(fmt::format("\n{}\n{}", heading, commands_for_people(lines)));
+    return {};
+  }
+  if (const auto written = write_file_raw(file, commands_script(lines)); !written) {
+    return std::unexpected(output.fail_on_file(file, written.error()));
+  }
+  output.say(fmt::format("The commands have been written to file '{}'\n", file));
+  return {};
+}
+
 /// Steps 20 to 27: the plan and what surrounds it.
 OrExit<void> print_plan(const Snapshot& snapshot, const Part& part, const BalanceReport& report,
                         const HbalSettings& settings, Output& output) {
@@ -47,14 +79,10 @@ OrExit<void> print_plan(const Snapshot& snapshot, const Part& part, const Balanc
   output.say((report.found().is_settled ? std::string() : report.summary()) + fitted(text.remark));
   output.say(fitted(
       breach_lines("Rules that remain broken:\n", snapshot.cluster, report.result().state, part)));
-  if (how.commands_file) {
-    if (auto printed = report.print_commands(*how.commands_file, output); !printed) return printed;
-  }
-  if (how.save_file) {
-    auto saved = save_part(snapshot.cluster, report.result().state, part,
-                           *how.save_file + ".balanced", "after balancing", output);
-    if (!saved) return saved;
-  }
+  if (auto written = write_results(snapshot, part, report.result().steps, report.result().state,
+                                   settings, output);
+      !written)
+    return written;
   if (auto listed =
           print_listings(snapshot.cluster, report.result().state, part, how, "Final", output);
       !listed)
@@ -64,6 +92,22 @@ OrExit<void> print_plan(const Snapshot& snapshot, const Part& part, const Balanc
 }
 
 }  // namespace
+
+OrExit<void> write_results(const Snapshot& snapshot, const Part& part, const Steps& steps,
+                           const State& after, const HbalSettings& settings, Output& output) {
+  const OutputSettings& how = settings.output;
+  if (how.commands_file) {
+    auto printed =
+        print_job_sets(snapshot, steps, settings.tool.first_job_group, *how.commands_file, output);
+    if (!printed) return printed;
+  }
+  if (!how.save_file) return {};
+
+  const std::string path = *how.save_file + ".balanced";
+  if (part.group.is_none())
+    return save_cluster(snapshot.cluster, after, path, "after balancing", output);
+  return save_part(snapshot.cluster, after, part, path, "after balancing", output);
+}
 
 OrExit<BalanceReport> plan_group(const Snapshot& snapshot, const Part& part, const Steps& earlier,
                                  const HbalSettings& settings, const Cancelled& is_cancelled,
@@ -84,7 +128,7 @@ OrExit<BalanceReport> plan_group(const Snapshot& snapshot, const Part& part, con
   if (has_preamble(settings))
     output.say(initial_score_text(snapshot, part, settings.output.verbosity));
   if (settings.tool.explained_instance) {
-    const auto explained = explain_instance(snapshot, part, settings, output);
+    const auto explained = explain_subject(snapshot, {&part, 1}, settings, output);
     if (!explained) return std::unexpected(explained.error());
     if (!has_preamble(settings) && !broken.empty()) output.say("\n" + broken);
     return std::unexpected(ballast::cli::kDone);

@@ -21,21 +21,6 @@
 namespace ballast::ganeti::cli {
 namespace {
 
-OrExit<MoveAim> even_unit_aim(const Cluster& cluster, const Part& part, const StorageKey& unit,
-                              Output& output) {
-  std::vector<StorageKeyId> scored;
-  if (cluster.has_storage) scored = scored_units(cluster, part.nodes);
-  for (const StorageKeyId id : scored) {
-    if (cluster[id] == unit) return aim::EvenUnit{id};
-  }
-
-  const std::string known =
-      joined(scored, ", ", [&](StorageKeyId id) { return to_string(cluster[id]); });
-  return std::unexpected(
-      output.fail(fmt::format("hbal: --only-storage: no online node has {}; the nodes have: {}\n",
-                              to_string(unit), known.empty() ? "no storage unit" : known)));
-}
-
 OrExit<MoveAim> aim_of(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
                        Output& output) {
   if (settings.tool.room) return room_aim(snapshot, part, settings, output);
@@ -94,6 +79,21 @@ Result<MovePlan> plan_aloud(const Snapshot& snapshot, const Part& part, MoveRequ
 }
 
 }  // namespace
+
+OrExit<aim::EvenUnit> even_unit_aim(const Cluster& cluster, const Part& part,
+                                    const StorageKey& unit, Output& output) {
+  std::vector<StorageKeyId> scored;
+  if (cluster.has_storage) scored = scored_units(cluster, part.nodes);
+  for (const StorageKeyId id : scored) {
+    if (cluster[id] == unit) return aim::EvenUnit{id};
+  }
+
+  const std::string known =
+      joined(scored, ", ", [&](StorageKeyId id) { return to_string(cluster[id]); });
+  return std::unexpected(
+      output.fail(fmt::format("hbal: --only-storage: no online node has {}; the nodes have: {}\n",
+                              to_string(unit), known.empty() ? "no storage unit" : known)));
+}
 
 OrExit<BalanceReport> find_plan(const Snapshot& snapshot, const Part& part, const Steps& earlier,
                                 const HbalSettings& settings, const Cancelled& is_cancelled,

@@ -44,11 +44,14 @@ std::string window_text(const Cluster& cluster, const std::vector<BalanceStep>& 
                      seconds_of(cluster, steps, window), *window.seconds);
 }
 
-/// The other formats have these as warnings, and the text has its own list of broken rules.
-std::string unmet_goal_lines(const Cluster& cluster, const State& state, const Part& part) {
+/// The other formats have these as warnings, and the text has its own list of broken rules. A short
+/// outage reports on standard error what it leaves on the nodes.
+std::string unmet_goal_lines(const Cluster& cluster, const State& state, const Part& part,
+                             bool keeps_secondaries) {
   std::string lines;
   for (const GoalRow& goal : goal_table()) {
-    if (goal.warning == "RULE_BROKEN") continue;
+    if (goal.warning == "RULE_BROKEN" || (keeps_secondaries && goal.warning == "LEFT_ON_OFFLINE"))
+      continue;
     const std::vector<Violation> left = goal.violations(cluster, state, part);
     if (left.empty()) continue;
     lines += fmt::format("Not fixed: {}{}\n", left.front().text,
@@ -171,7 +174,7 @@ struct AimWording {
   }
 
   [[nodiscard]] std::string effort_lines() const {
-    std::string lines = unmet_goal_lines(cluster, result.state, part);
+    std::string lines = unmet_goal_lines(cluster, result.state, part, leaves_secondaries(request));
     if (result.steps.empty()) return lines;
     lines += fmt::format("This plan, with --parallel={}: {}.\n", window.parallel,
                          effort_text(cluster, result, window));

@@ -2,8 +2,8 @@
 #include "ganeti/engine/crashes.hpp"
 
 #include <algorithm>
-#include <utility>
 
+#include "core/collect.hpp"
 #include "ganeti/planning/move_costs.hpp"
 #include "ganeti/planning/recovery.hpp"
 
@@ -45,7 +45,20 @@ bool starts_too_few(const Snapshot& marked, const Snapshot& unmarked, const Part
   return waiting > 0 && std::ssize(steps) != request.options.max_length;
 }
 
+bool begins_with_recovery(const Snapshot& snapshot, const Part& part, const MoveRequest& request) {
+  if (!has_crashed_node(snapshot.cluster, part)) return false;
+  if (request.aims_at<aim::Recovery, aim::LeastEffort, aim::Headroom>()) return true;
+  if (!request.aims_at<aim::Greedy, aim::LowerScore>()) return false;
+  Snapshot unmarked = snapshot;
+  remove_crash_marks(unmarked.cluster);
+  return starts_too_few(snapshot, unmarked, part, request);
+}
+
 }  // namespace
+
+bool has_crashed_node(const Cluster& cluster, const Part& part) {
+  return std::ranges::any_of(part.nodes, [&](NodeId id) { return cluster[id].has_crashed; });
+}
 
 void remove_crash_marks(Cluster& cluster) {
   cluster.is_recovering = false;
@@ -53,14 +66,21 @@ void remove_crash_marks(Cluster& cluster) {
 }
 
 void decide_recovery(Snapshot& snapshot, const Part& part, const MoveRequest& request) {
-  if (!snapshot.cluster.is_recovering ||
-      request.aims_at<aim::Recovery, aim::LeastEffort, aim::Headroom>())
-    return;
-  Snapshot unmarked = snapshot;
-  remove_crash_marks(unmarked.cluster);
-  if (!request.aims_at<aim::Greedy, aim::LowerScore>() ||
-      !starts_too_few(snapshot, unmarked, part, request))
-    snapshot = std::move(unmarked);
+  decide_recovery(snapshot, std::span(&part, 1), request);
+}
+
+void decide_recovery(Snapshot& snapshot, std::span<const Part> parts, const MoveRequest& request) {
+  Cluster& cluster = snapshot.cluster;
+  const auto has_crashed = [&](NodeId id) { return cluster[id].has_crashed; };
+  std::vector<NodeId> marked;
+  for (const Part& part : parts) {
+    if (begins_with_recovery(snapshot, part, request))
+      append_all(marked, filtered(part.nodes, has_crashed));
+  }
+
+  remove_crash_marks(cluster);
+  for (const NodeId id : marked)
+    cluster.is_recovering = cluster.nodes[id.index()].has_crashed = true;
 }
 
 }  // namespace ballast::ganeti

@@ -172,8 +172,10 @@ Result<MovePlan> room_for_new(const MoveProblem& problem, const aim::RoomForNew&
       is_accepted ? ""
                   : ", but some node could no longer be evacuated, so hail needs "
                     "--no-capacity-checks to place it");
-  return MovePlan{
-      .result = std::move(made.plan), .notes = {{"ROOM", text}}, .is_settled = fits_already};
+  return MovePlan{.result = std::move(made.plan),
+                  .notes = {{"ROOM", text}},
+                  .is_settled = fits_already,
+                  .fails_capacity_checks = !is_accepted};
 }
 
 Result<MovePlan> room_for_growth(const MoveProblem& problem, const aim::RoomForGrowth& wanted) {

@@ -30,6 +30,7 @@
 #include "ganeti/planning/drain.hpp"
 #include "ganeti/planning/recovery.hpp"
 #include "ganeti/planning/repair.hpp"
+#include "ganeti/planning/short_outage.hpp"
 #include "ganeti/score/sheet.hpp"
 
 namespace ballast::ganeti {
@@ -231,9 +232,12 @@ std::string drain_explanation_text(const Cluster& cluster, const State& state, c
   options.evacuation = true;
   const State end = drained(cluster, state, part, options);
   const auto on_node = [&](const State& at) {
-    return filtered(part.instances, [&](InstanceId id) { return uses(at[id], node); });
+    return filtered(part.instances, [&](InstanceId id) {
+      return uses(at[id], node) && blocks_drain(cluster, at, id, options);
+    });
   };
-  const std::string all = counted(on_node(state).size(), "instance");
+  const std::string all =
+      counted(on_node(state).size(), is_short_outage(options) ? "primary instance" : "instance");
   const std::vector<InstanceId> left = on_node(end);
   if (left.empty())
     return fmt::format("A drain (-E) empties {}: {} can leave it.\n", cluster[node].name, all);
@@ -447,14 +451,15 @@ std::vector<plan::Blocked> staying_instances(const Cluster& cluster, const State
   const Teller teller(cluster, state, part, options);
   std::vector<plan::Blocked> all;
   for (const InstanceId id : part.instances) {
-    if (is_left_behind(cluster, state, id)) all.push_back(teller.of(id));
+    if (blocks_drain(cluster, state, id, options)) all.push_back(teller.of(id));
   }
   // The fix is the same for all of these instances, so only the first one gets it.
   plan::Blocked* first = find_by(all, "no_target", &plan::Blocked::gate);
   if (first != nullptr && !options.disk_moves) {
     first->remedies.push_back(
-        {"omit --no-disk-moves. For a short outage, the secondaries can stay: tag the node, and "
-         "use hroller --node-tags",
+        {options.evacuation
+             ? "omit --no-disk-moves"
+             : "omit --no-disk-moves. For a short outage, in which the secondaries stay, add -E",
          {},
          {}});
   }
@@ -462,14 +467,14 @@ std::vector<plan::Blocked> staying_instances(const Cluster& cluster, const State
 }
 
 std::string staying_headline(const Cluster& cluster, const State& before, const State& after,
-                             const Part& part) {
+                             const Part& part, const BalanceOptions& options) {
   std::set<std::string> nodes;
   std::size_t at_first = 0;
   std::size_t left = 0;
   std::size_t primaries = 0;
   for (const InstanceId id : part.instances) {
-    if (is_left_behind(cluster, before, id)) ++at_first;
-    if (!is_left_behind(cluster, after, id)) continue;
+    if (blocks_drain(cluster, before, id, options)) ++at_first;
+    if (!blocks_drain(cluster, after, id, options)) continue;
     ++left;
     if (is_emptied(cluster, after[id].primary)) ++primaries;
     for (const NodeId node : {after[id].primary, after[id].secondary}) {

@@ -31,8 +31,8 @@ std::string drain_explanation_text(const Cluster& cluster, const State& state, c
 
 // What stays on nodes that were to be emptied, and the rule that keeps it there.
 
-/// One entry (code STAYS) for each instance of the part whose primary or mirror is on an offline
-/// node of it in `state`, the state after the last step: its rule as gate, required and observed
+/// One entry (code STAYS) for each instance of the part that blocks the drain
+/// in `state`, the state after the last step: its rule as gate, required and observed
 /// figures. `options`: those of the search.
 std::vector<plan::Blocked> staying_instances(const Cluster& cluster, const State& state,
                                              const Part& part, const BalanceOptions& options);
@@ -44,7 +44,7 @@ plan::Blocked staying_instance(const Cluster& cluster, const State& state, const
 /// "n1 is not empty afterwards: 2 of 5 instances stay"; empty where nothing stays. `before` is the
 /// state that the plan begins in.
 std::string staying_headline(const Cluster& cluster, const State& before, const State& after,
-                             const Part& part);
+                             const Part& part, const BalanceOptions& options);
 
 // Why a node cannot be emptied, and why a group is not better balanced: the best move of each
 // instance that is concerned, and all that stands against it.

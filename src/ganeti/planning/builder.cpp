@@ -213,6 +213,29 @@ Value node_figures(const Cluster& cluster, NodeId id, const NodeState& state) {
   return figures;
 }
 
+/// What stopped and forthcoming instances will take from a node when they start or are created.
+struct Promised {
+  std::int64_t memory_mib = 0;
+  std::int64_t disk_mib = 0;
+};
+
+Promised promised_on(const Node& node, const NodeState& state) {
+  if (!node.is_vm_capable) return {};
+  return {std::max<std::int64_t>(0, unallocated_mem(node, state) - state.forth_free_mem),
+          state.free_disk - state.forth_free_disk};
+}
+
+Value promised_storage(const Cluster& cluster, const Node& node, const NodeState& state) {
+  Value units = Value::map();
+  for (const StorageUnit& unit : node.units) {
+    if (unit.capacity < 0) continue;
+    const Capacity& capacity = state.capacities[static_cast<std::size_t>(unit.capacity)];
+    units.set(to_string(cluster[unit.key]),
+              (capacity.free_mib - capacity.forth_free_mib) * kBytesPerMib);
+  }
+  return units;
+}
+
 /// "rack:r1, power:a".
 std::string location_of(const Cluster& cluster, const Node& node) {
   std::string text;
@@ -224,9 +247,24 @@ std::string location_of(const Cluster& cluster, const Node& node) {
 }  // namespace
 
 Value node_summary(const Cluster& cluster, const State& state, const Part& part) {
+  // Either all nodes have such a value or none has, so that a table of the nodes has no gaps.
+  const auto is_promised = [&](std::int64_t Promised::* resource) {
+    return std::ranges::any_of(
+        part.nodes, [&](NodeId id) { return promised_on(cluster[id], state[id]).*resource > 0; });
+  };
+  const bool promises_memory = is_promised(&Promised::memory_mib);
+  const bool promises_disk = is_promised(&Promised::disk_mib);
+
   ValueMap summary;  // names are unique, and too many to look for each
-  for (const NodeId id : part.nodes)
-    summary.emplace_back(cluster[id].name, node_figures(cluster, id, state[id]));
+  for (const NodeId id : part.nodes) {
+    Value figures = node_figures(cluster, id, state[id]);
+    const Promised promised = promised_on(cluster[id], state[id]);
+    if (promises_memory) figures.set("memory_promised_bytes", promised.memory_mib * kBytesPerMib);
+    if (promises_disk) figures.set("disk_promised_bytes", promised.disk_mib * kBytesPerMib);
+    if (promises_disk && cluster.has_storage)
+      figures.set("storage_promised_bytes", promised_storage(cluster, cluster[id], state[id]));
+    summary.emplace_back(cluster[id].name, std::move(figures));
+  }
   return summary;
 }
 

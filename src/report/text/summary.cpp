@@ -243,6 +243,7 @@ class Summariser {
       return commands.empty() || !is_among_commands(note.code);
     };
     add_texts(filtered(plan_.notes, stands_alone), kNoteLabel);
+    add_way_back();
     add_start();
     append_all(out_.start, commands);
     add_fullest();
@@ -466,6 +467,18 @@ class Summariser {
                                                    : with_code(plan_, text.text, text.code)});
     }
     groups.move_to(out_.remarks, 4);
+  }
+
+  void add_way_back() {
+    std::vector<RemarkLine> commands;
+    for (const CodedText& note : plan_.notes) {
+      if (note.code == "MOVE_BACK_COMMAND") commands.push_back({note.text, true});
+    }
+    if (commands.empty()) return;
+    out_.remarks.push_back(
+        {"After the outage",
+         "once the node is online and its DRBD disks are in sync, move the instances back",
+         std::move(commands)});
   }
 
   void add_start() {

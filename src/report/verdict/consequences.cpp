@@ -98,6 +98,8 @@ std::optional<Remark> undo_remark(const plan::Plan& plan, const Review& review,
 /// Ganeti has no operator, so nothing is reverted unless somebody runs another plan.
 std::optional<Remark> ganeti_undo_remark(const plan::Plan& plan) {
   if (plan.system != plan::System::Ganeti || plan.steps.empty()) return std::nullopt;
+  // The summary ends with these commands.
+  if (contains(plan.notes, "MOVE_BACK_COMMAND", &CodedText::code)) return std::nullopt;
   if (is_recovery(plan))
     return Remark{"To undo", "nothing moves back by itself when the node returns."};
   if (contains(plan.steps, "reboot", &plan::Step::action))

@@ -156,7 +156,41 @@ void check_mirrors(Findings& found) {
                   most < all.size() ? fmt::format(" (at most {} at a time)", most) : ""));
 }
 
+/// The memory that the node would lack for N+1 if its stopped instances ran. 0 if it has none.
+double shortfall_if_started(const Value* node) {
+  if (node == nullptr || node->find("offline") != nullptr) return 0;
+  const auto bytes = [&](const char* key) {
+    const Value* value = node->find(key);
+    return value == nullptr ? 0.0 : static_cast<double>(number_in(*value));
+  };
+  const Value* memory = node->find("memory_bytes");
+  const auto gauge = memory == nullptr ? std::nullopt : gauge_of(*memory);
+  if (!gauge || bytes("memory_promised_bytes") <= 0) return 0;
+  return std::max(0.0, static_cast<double>(gauge->used) + bytes("memory_promised_bytes") +
+                           bytes("memory_reserved_bytes") - static_cast<double>(gauge->total));
+}
+
+/// N+1 ignores stopped instances, so a node can pass it and still be more than 100 % full.
+void note_crowded_starts(Findings& found) {
+  const plan::Plan& plan = found.plan;
+  const auto* nodes = plan.after.get<ValueMap>();
+  if (nodes == nullptr) return;
+  const std::vector<std::string> failing = nodes_failing_n_plus_one(plan.after);
+  std::vector<std::string> names;
+  for (const auto& [name, node] : *nodes) {
+    const double shortfall = shortfall_if_started(&node);
+    if (shortfall > 0 && shortfall > shortfall_if_started(plan.before.find(name)) &&
+        !contains(failing, name))
+      names.push_back(name);
+  }
+  if (names.empty()) return;
+  found.side_effects.push_back(
+      fmt::format("Afterwards, {} would fail N+1 if {} stopped instances were started.",
+                  named(plan, names), of_count(names.size(), "its", "their")));
+}
+
 void check_n_plus_one(Findings& found) {
+  note_crowded_starts(found);
   const plan::Plan& plan = found.plan;
   std::set<std::string_view> temporary;
   std::set<std::string> lasting;

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <map>
 #include <utility>
 
 #include "core/collect.hpp"
@@ -530,57 +531,76 @@ std::string sums_of_stages(const plan::Plan& procedure, bool finishes) {
 
 namespace {
 
-void note_fill(const std::string& resource, const std::string& node, const Value* value,
-               NodeFill Fullest::* side, std::vector<Fullest>& all,
-               const Value* reserve = nullptr) {
-  const auto gauge = value == nullptr ? std::nullopt : gauge_of(*value);
-  if (!gauge || gauge->total <= 0) return;
-  auto used = static_cast<double>(gauge->used);
-  if (const auto* bytes = reserve == nullptr ? nullptr : reserve->get<std::int64_t>())
-    used += static_cast<double>(*bytes);
-  const double percent = 100 * used / static_cast<double>(gauge->total);
-  Fullest* known = find_by(all, resource, &Fullest::resource);
-  NodeFill& fullest =
-      (known == nullptr ? all.emplace_back(Fullest{resource, {}, {}}) : *known).*side;
-  const NodeFill fill{node, static_cast<int>(std::clamp(percent, 0.0, 999.0))};
-  if (fullest.node.empty() || fill.percent > fullest.percent) fullest = fill;
-}
+/// Finds the fullest node for each resource on one side of a plan.
+class FillSurvey {
+ public:
+  FillSurvey(NodeFill Fullest::* side, std::vector<Fullest>& all) : side_(side), all_(all) {}
 
-void note_fills(const Value& nodes, MemoryUse use, NodeFill Fullest::* side,
-                std::vector<Fullest>& all) {
-  const auto* map = nodes.get<ValueMap>();
-  if (map == nullptr) return;
-  for (const auto& [name, node] : *map) {
-    if (node.find("offline") != nullptr) continue;
-    if (use == MemoryUse::WithReserve) {
-      note_fill("memory with its N+1 reserve", name, node.find("memory_bytes"), side, all,
-                node.find("memory_reserved_bytes"));
-    } else {
-      note_fill("allocated memory", name, node.find("memory_bytes"), side, all);
-    }
-    const Value* storage = node.find("storage_bytes");
-    if (const auto* units = storage == nullptr ? nullptr : storage->get<ValueMap>()) {
-      for (const auto& [unit, gauge] : *units) note_fill(unit, name, &gauge, side, all);
-    } else {
-      note_fill("disk", name, node.find("disk_bytes"), side, all);
+  /// With MemoryUse::WithReserve, the shares are those of ganeti::Occupancy, which the headline of
+  /// hbal --minimize=cost reports.
+  void add_nodes(const Value& nodes, MemoryUse use, const std::string& memory_name) {
+    const auto* map = nodes.get<ValueMap>();
+    if (map == nullptr) return;
+    const auto extra = [&](const Value* owner, std::string_view key) {
+      const Value* bytes =
+          owner == nullptr || use == MemoryUse::Allocated ? nullptr : owner->find(key);
+      return bytes == nullptr ? 0.0 : static_cast<double>(number_in(*bytes));
+    };
+    for (const auto& [name, node] : *map) {
+      if (node.find("offline") != nullptr) continue;
+      add(memory_name, name, node.find("memory_bytes"),
+          extra(&node, "memory_reserved_bytes") + extra(&node, "memory_promised_bytes"));
+      const Value* storage = node.find("storage_bytes");
+      if (const auto* units = storage == nullptr ? nullptr : storage->get<ValueMap>()) {
+        for (const auto& [unit, gauge] : *units)
+          add(unit, name, &gauge, extra(node.find("storage_promised_bytes"), unit));
+      } else {
+        add("disk", name, node.find("disk_bytes"), extra(&node, "disk_promised_bytes"));
+      }
     }
   }
+
+ private:
+  void add(const std::string& resource, const std::string& node, const Value* value, double extra) {
+    const auto gauge = value == nullptr ? std::nullopt : gauge_of(*value);
+    if (!gauge || gauge->total <= 0) return;
+    const double percent =
+        100 * (static_cast<double>(gauge->used) + extra) / static_cast<double>(gauge->total);
+    const auto [highest, is_first] = highest_.try_emplace(resource, percent);
+    if (!is_first && percent <= highest->second) return;
+
+    highest->second = percent;
+    Fullest* known = find_by(all_, resource, &Fullest::resource);
+    (known == nullptr ? all_.emplace_back(Fullest{resource, {}, {}}) : *known).*
+        side_ = {node, static_cast<int>(std::clamp(percent, 0.0, 999.0))};
+  }
+
+  NodeFill Fullest::* side_;
+  std::vector<Fullest>& all_;
+  std::map<std::string, double> highest_;  ///< in percent, before the rounding
+};
+
+bool has_node_figure(const plan::Plan& plan, std::string_view key) {
+  const auto* nodes = plan.before.get<ValueMap>();
+  return nodes != nullptr && std::ranges::any_of(*nodes, [&](const auto& node) {
+           return node.second.find(key) != nullptr;
+         });
 }
 
 }  // namespace
 
-bool has_storage_units(const plan::Plan& plan) {
-  const auto* nodes = plan.before.get<ValueMap>();
-  return nodes != nullptr && std::ranges::any_of(*nodes, [](const auto& node) {
-           return node.second.find("storage_bytes") != nullptr;
-         });
-}
+bool has_storage_units(const plan::Plan& plan) { return has_node_figure(plan, "storage_bytes"); }
 
 std::vector<Fullest> fullest_nodes(const plan::Plan& plan, MemoryUse use) {
   std::vector<Fullest> all;
   if (plan.steps.empty() || plan.before == plan.after) return all;
-  note_fills(plan.before, use, &Fullest::before, all);
-  note_fills(plan.after, use, &Fullest::after, all);
+  std::string memory = "allocated memory";
+  if (use == MemoryUse::WithReserve) {
+    memory = "memory with its N+1 reserve";
+    if (has_node_figure(plan, "memory_promised_bytes")) memory += " and stopped instances";
+  }
+  FillSurvey(&Fullest::before, all).add_nodes(plan.before, use, memory);
+  FillSurvey(&Fullest::after, all).add_nodes(plan.after, use, memory);
   std::erase_if(all, [](const Fullest& one) { return one.after.node.empty(); });
   return all;
 }
