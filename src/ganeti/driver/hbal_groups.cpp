@@ -220,12 +220,13 @@ OrExit<JoinedPlan> plan_groups(const Snapshot& snapshot, const std::vector<Part>
         fmt::format("\nAll node groups: {}, about {}.\n", counted(steps.size(), "step"),
                     duration_text(seconds_of(cluster, steps, settings.request.limits.window))));
   }
+  const bool is_recovery = settings.request.aims_at<aim::Recovery>();
+  if (is_recovery) output.say(recovery_headline(snapshot, all, now.state) + "\n");
   if (auto written = write_results(snapshot, all, steps, now.state, settings, output); !written)
     return std::unexpected(written.error());
 
   plan::Plan plan = joined_plan(snapshot, all, turns, std::move(plans), steps);
-  if (settings.request.aims_at<aim::Recovery>())
-    plan.headline = recovery_headline(snapshot, all, now.state);
+  if (is_recovery) plan.headline = recovery_headline(snapshot, all, now.state);
   // hplan would otherwise compare the plan with the whole cluster.
   if (all.nodes.size() < cluster.nodes.size()) {
     Value names = Value::list();

@@ -364,7 +364,8 @@ void BalanceReport::add_staying(plan::Plan& plan) const {
     std::vector<std::string> drained;
     for (const NodeId id : part_.nodes) {
       const NodeState& node = snapshot_.state[id];
-      if (cluster[id].is_offline && !(node.primaries.empty() && node.secondaries.empty()))
+      if (cluster[id].is_offline &&
+          !(node.forth_primaries.empty() && node.forth_secondaries.empty()))
         drained.push_back(cluster[id].alias);
     }
     if (drained.empty()) {

@@ -34,6 +34,14 @@ GroupId group_of_instance(const Snapshot& snapshot, std::string_view name) {
   return primary.is_none() ? GroupId() : snapshot.cluster[primary].group;
 }
 
+/// The group of the node, and those of split instances that have their secondary on it.
+std::vector<GroupId> groups_using(const Snapshot& snapshot, NodeId node) {
+  std::vector<GroupId> groups{snapshot.cluster[node].group};
+  for (const InstanceId id : snapshot.state[node].forth_secondaries)
+    append_once(groups, snapshot.cluster[snapshot.state[id].primary].group);
+  return groups;
+}
+
 /// The group of what --explain or --make-room asks about; none if they name nothing that exists.
 GroupId group_of_subject(const Snapshot& snapshot, const HbalSettings& settings) {
   const Cluster& cluster = snapshot.cluster;
@@ -67,7 +75,7 @@ std::vector<GroupId> groups_of_options(const Snapshot& snapshot, const HbalSetti
 
   for (const std::string& name : limits.offline_nodes) {
     if (const auto index = resolve_name(cluster.nodes, name))
-      groups.push_back(cluster.nodes[*index].group);
+      append_all(groups, groups_using(snapshot, NodeId(*index)));
   }
   for (const RuleSpec& rule : limits.rules) {
     if (rule.kind != RuleKind::ForbidUnits) continue;
@@ -150,10 +158,12 @@ OrExit<std::vector<Part>> groups_to_plan(const Snapshot& snapshot, const HbalSet
 
   // -X then neither locks nor verifies the groups in which the task has nothing to do.
   if (settings.request.options.evacuation || settings.request.aims_at<aim::Recovery>()) {
-    const auto is_out = [&](NodeId id) {
-      return cluster[id].is_offline && cluster[id].is_vm_capable;
-    };
-    narrow_groups(parts, [&](const Part& part) { return std::ranges::any_of(part.nodes, is_out); });
+    std::vector<GroupId> affected;
+    for (const NodeId id : node_ids(cluster)) {
+      if (cluster[id].is_offline && cluster[id].is_vm_capable)
+        append_all(affected, groups_using(snapshot, id));
+    }
+    narrow_groups(parts, [&](const Part& part) { return contains(affected, part.group); });
   }
   if (const auto& unit = settings.tool.only_storage) {
     const Part all = part_of_groups(snapshot, mapped(parts, &Part::group));

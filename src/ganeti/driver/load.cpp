@@ -355,11 +355,10 @@ OrExit<Part> choose_group(const Snapshot& snapshot, const std::optional<std::str
   std::vector<const Group*> all;
   all.reserve(parts.size());
   for (const Part& part : parts) all.push_back(&snapshot.cluster[part.group]);
-  return std::unexpected(
-      output.with_hint(output.fail(fmt::format("Found multiple node groups:\n{}Error: Aborting.\n",
-                                               indented_names(all))),
-                       fmt::format("{} works on one node group at a time. Select one with -G NAME.",
-                                   output.role())));
+  return std::unexpected(output.with_hint(
+      output.fail(
+          fmt::format("Found multiple node groups:\n{}Error: Aborting.\n", indented_names(all))),
+      "Select one node group with -G NAME, or balance all of them with --minimize=cost."));
 }
 
 namespace {

@@ -45,10 +45,13 @@ bool starts_too_few(const Snapshot& marked, const Snapshot& unmarked, const Part
   return waiting > 0 && std::ssize(steps) != request.options.max_length;
 }
 
-bool begins_with_recovery(const Snapshot& snapshot, const Part& part, const MoveRequest& request) {
+bool begins_with_recovery(const Snapshot& snapshot, const Part& part, const MoveRequest& request,
+                          bool is_joined) {
   if (!has_crashed_node(snapshot.cluster, part)) return false;
   if (request.aims_at<aim::Recovery, aim::LeastEffort, aim::Headroom>()) return true;
   if (!request.aims_at<aim::Greedy, aim::LowerScore>()) return false;
+  // Its starts must not wait for the copies of another group, and htools has no such plan.
+  if (is_joined) return true;
   Snapshot unmarked = snapshot;
   remove_crash_marks(unmarked.cluster);
   return starts_too_few(snapshot, unmarked, part, request);
@@ -74,7 +77,7 @@ void decide_recovery(Snapshot& snapshot, std::span<const Part> parts, const Move
   const auto has_crashed = [&](NodeId id) { return cluster[id].has_crashed; };
   std::vector<NodeId> marked;
   for (const Part& part : parts) {
-    if (begins_with_recovery(snapshot, part, request))
+    if (begins_with_recovery(snapshot, part, request, parts.size() > 1))
       append_all(marked, filtered(part.nodes, has_crashed));
   }
 

@@ -175,7 +175,38 @@ def miscount(judge):
     return applies
 
 
+SELECTED_GROUP = re.compile(rb"(?m)^Selected node group: (.*)$")
+STEP = re.compile(rb"(?m)^ +\d+\. .* a=.*$")
+
+
+def groups_of_the_task(case, reference, ours):
+    """htools asks for -G although a drain, a node or an instance is given. With -G, each group that ours has chosen must agree with htools.
+
+    The output for one group must be that of -G. Several groups share -l, and start the instances of crashed nodes first, so only then may
+    their steps differ. tests/ganeti/groups.py checks the choice of the groups."""
+    has_task = any(option[0] in ("-E", "-O") or re.match("--select-instances=.", option[0]) for option in case.words if option)
+    groups = SELECTED_GROUP.findall(ours.stdout)
+    if case.tool != "hbal" or not has_task or b"Found multiple node groups" not in reference.stdout + reference.stderr:
+        return False
+    if not groups:  # A plan for several groups is replayed by name, so a broken snapshot is still an error.
+        return ours.status == 1 and re.search(rb"this output needs (unique names|two different nodes)\n", ours.stdout + ours.stderr) is not None
+    alone = []
+    for group in groups:
+        named = dataclasses.replace(case, words=[*case.words, ["-G", group.decode()]])
+        theirs, mine = ours.pair.run(named)
+        if runner.compare(named, theirs, mine) is not None and find(named, theirs, mine) is None:
+            return False
+        alone.append(without_added_warnings(named, mine))
+    if alone == [ours]:
+        return True
+    is_joined = re.search(rb"\n\nGroup size ", ours.stdout) is not None
+    is_limited = any(option[0].startswith(("-l", "--max-l")) for option in case.words if option)
+    has_crash = b" that are down, and restore " in ours.stdout or b" that is down, and restore " in ours.stdout
+    return is_joined and (is_limited or has_crash or STEP.findall(ours.stdout) == [step for mine in alone for step in STEP.findall(mine.stdout)])
+
+
 DIFFERENCES = [
+    Difference("hbal finds the node groups of a task", "htools asks for -G even for the drain of a named node", groups_of_the_task),
     Difference("hbal exits with 3 and prints the verdict", "a drain leaves instances, or a step copies from a node that is down", unfinished_or_unsafe),
     Difference("hscan exits with 1 for a cluster that it cannot read", "status 2 never means an error in a task", unread_cluster),
     Difference("with storage units, capacity decides instead of the score",
