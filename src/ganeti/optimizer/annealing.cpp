@@ -213,9 +213,12 @@ void Annealer::choose_starters() {
 void Annealer::add_mobile(InstanceId id) {
   const Instance& instance = cluster_[id];
   const Placement& home = problem_.start[id];
-  const bool is_whole = !has_secondary(instance.disk_template) ||
-                        (!home.secondary.is_none() && home.secondary != home.primary &&
-                         cluster_[home.secondary].group == cluster_[home.primary].group);
+  // A text snapshot can name a secondary for any template, but EndState has one only for DRBD.
+  const bool is_whole = home.secondary.is_none()
+                            ? !has_secondary(instance.disk_template)
+                            : has_secondary(instance.disk_template) &&
+                                  home.secondary != home.primary &&
+                                  cluster_[home.secondary].group == cluster_[home.primary].group;
   if (!is_whole || !is_considered(cluster_, problem_.start, problem_.options, id) ||
       instance.is_kept || (cluster_.has_storage && instance.is_unit_unknown) ||
       (score_ && scored_as_[id.index()] == kNone))

@@ -247,13 +247,12 @@ std::string location_of(const Cluster& cluster, const Node& node) {
 }  // namespace
 
 Value node_summary(const Cluster& cluster, const State& state, const Part& part) {
-  // Either all nodes have such a value or none has, so that a table of the nodes has no gaps.
-  const auto is_promised = [&](std::int64_t Promised::* resource) {
-    return std::ranges::any_of(
-        part.nodes, [&](NodeId id) { return promised_on(cluster[id], state[id]).*resource > 0; });
+  // All nodes have these values in every state of a plan or none has, so that tables have no gaps.
+  const auto has_instance = [&](const auto& test) {
+    return std::ranges::any_of(part.instances, [&](InstanceId id) { return test(cluster[id]); });
   };
-  const bool promises_memory = is_promised(&Promised::memory_mib);
-  const bool promises_disk = is_promised(&Promised::disk_mib);
+  const bool promises_memory = has_instance([](const Instance& one) { return !one.uses_memory(); });
+  const bool promises_disk = has_instance([](const Instance& one) { return one.is_forthcoming; });
 
   ValueMap summary;  // names are unique, and too many to look for each
   for (const NodeId id : part.nodes) {

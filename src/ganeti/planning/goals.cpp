@@ -90,9 +90,11 @@ class RepairGoal final : public Goal {
     const std::int64_t conflicts = conflicting_primaries(now);
     sum += {conflicts, static_cast<double>(conflicts)};
     if (node.is_offline) {
-      const auto left = static_cast<std::int64_t>(now.primaries.size() + now.secondaries.size());
+      // These lists also have the forthcoming instances, which could not be created there.
+      const std::int64_t primaries = std::ssize(now.forth_primaries);
+      const std::int64_t left = primaries + std::ssize(now.forth_secondaries);
       // What cannot leave it does not run where its primary is: a failover is better than nothing.
-      sum += {left, static_cast<double>(left + static_cast<std::int64_t>(now.primaries.size()))};
+      sum += {left, static_cast<double>(left + primaries)};
     }
     for_each_broken(host, false, add);
     return sum;
@@ -177,9 +179,9 @@ class RepairGoal final : public Goal {
     const limits::Host host(cluster_, id, state);
     if (std::string text = first_breach_text(host, true); !text.empty()) return text;
     if (scope_ == RepairScope::RulesOnly) return "";
-    if (node.is_offline && state.primaries.size() + state.secondaries.size() > 0)
+    if (node.is_offline && state.forth_primaries.size() + state.forth_secondaries.size() > 0)
       return fmt::format("{} is offline but has instances (primary: {}, secondary: {})", node.alias,
-                         state.primaries.size(), state.secondaries.size());
+                         state.forth_primaries.size(), state.forth_secondaries.size());
     if (conflicting_primaries(state) > 0)
       return fmt::format("the exclusion tags on {} (conflicting instances: {})", node.alias,
                          conflicting_primaries(state));
