@@ -49,6 +49,7 @@ ballast_script_test(sources/storage-metadata sources sources/storage_metadata.py
 ballast_script_test(sources/inputs-stay sources sources/inputs_stay.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(sources/storage-jobs sources sources/storage_jobs.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(ganeti/htools_contract ganeti ganeti/htools_contract.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(ganeti/groups ganeti ganeti/groups.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(ganeti/routine ganeti ganeti/routine.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(ganeti/tasks ganeti ganeti/tasks.py --bin "${CMAKE_BINARY_DIR}/bin")
 # Tables and models of their own; longer with BALLAST_LONG=1.
