@@ -86,8 +86,7 @@ std::vector<NodeUnit> node_units(const Snapshot& snapshot) {
   for (const NodeId id : whole_part(cluster).nodes) {
     for (const StorageUnit& unit : cluster[id].units) {
       if (cluster[unit.key].key == kUnlimitedKey) continue;
-      const Capacity& space =
-          snapshot.state[id].capacities.at(static_cast<std::size_t>(unit.capacity));
+      const Capacity& space = snapshot.state[id].capacity(unit.capacity);
       NodeUnit& row = all.emplace_back(cluster[id].name, to_string(cluster[unit.key]),
                                        space.total_mib, space.free_mib);
       if (space.total_mib > 0)

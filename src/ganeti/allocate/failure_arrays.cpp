@@ -140,7 +140,7 @@ void FailureArrays::read(NodeId id) {
   const limits::PerResource hard = limits::allowances_of(host).by_strength[limits::Hard];
   for (std::size_t row = 0; row < limited_.size(); ++row) free_[cell(row)] = hard[limited_[row]];
   for (std::size_t u = 0; unit_rows(cluster_) > 0 && u < node.units.size(); ++u) {
-    const Capacity& capacity = state.capacities[static_cast<std::size_t>(node.units[u].capacity)];
+    const Capacity& capacity = state.capacity(node.units[u].capacity);
     const std::size_t at = cell(limited_.size() + node.units[u].key.index());
     free_[at] = capacity.is_shared ? kUnlimited : as_double(capacity.free_mib);
     total_[at] = capacity.is_shared ? kUnlimited : as_double(capacity.total_mib);

@@ -111,7 +111,7 @@ void reserve_room(const MoveSequence& moves, Cluster& cluster, State& state) {
     for (const Disk& disk : instance.disks) {
       const std::int32_t index = capacity_index(node, disk.unit);
       assert(index >= 0);
-      state[move.target].capacities[static_cast<std::size_t>(index)].reserve_mib += disk.taken_mib;
+      state[move.target].capacity(index).reserve_mib += disk.taken_mib;
     }
   }
 }

@@ -29,7 +29,7 @@ bool has_assumed_load(const NodeState& state) {
 const Capacity* local_capacity(const Node& node, const NodeState& state, StorageKeyId unit) {
   const std::int32_t index = capacity_index(node, unit);
   if (index < 0) return nullptr;
-  const Capacity& capacity = state.capacities[static_cast<std::size_t>(index)];
+  const Capacity& capacity = state.capacity(index);
   return capacity.is_shared ? nullptr : &capacity;
 }
 

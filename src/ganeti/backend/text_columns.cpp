@@ -535,8 +535,7 @@ std::string storage_column(const Cluster& cluster, const Node& node, const NodeS
   for (const StorageUnit& unit : node.units) {
     const bool is_set =
         unit.capacity >= 0 && static_cast<std::size_t>(unit.capacity) < state.capacities.size();
-    const std::int64_t free =
-        is_set ? state.capacities[static_cast<std::size_t>(unit.capacity)].free_mib : unit.free_mib;
+    const std::int64_t free = is_set ? state.capacity(unit.capacity).free_mib : unit.free_mib;
     if (!text.empty()) text += ';';
     text += fmt::format("{},{}", free, unit.total_mib);
     append_key(text, cluster[unit.key], unit.parameters);

@@ -86,8 +86,7 @@ class TextWriter {
   /// default volume group.
   [[nodiscard]] std::int64_t free_disk(const Node& node, const NodeState& state) const {
     const StorageUnit* unit = reported_unit(cluster_, node);
-    if (unit != nullptr && unit->capacity >= 0)
-      return state.capacities[static_cast<std::size_t>(unit->capacity)].free_mib;
+    if (unit != nullptr && unit->capacity >= 0) return state.capacity(unit->capacity).free_mib;
     if (!cluster_.has_storage || state.free_disk == node.reported_free_disk) return state.free_disk;
     return std::max<std::int64_t>(0, std::min(state.free_disk, truncated(node.total_disk)));
   }

@@ -149,8 +149,7 @@ void ArrayBuilder::update_room(NodeId id, std::size_t target) {
       room.units[u * arrays_.stride + target] =
           held == nullptr || (layout_.is_for_screens && held->is_forbidden)
               ? -1
-              : not_missing(
-                    unit_limit(state.capacities[static_cast<std::size_t>(held->capacity)], force));
+              : not_missing(unit_limit(state.capacity(held->capacity), force));
     }
   }
 }
@@ -469,7 +468,7 @@ Cell cell_of(const Cluster& cluster, const State& state, NodeId id, const Channe
     if (counts_spindles)
       return {channel.is_forth() ? fraction->forth : fraction->now, spindle_scale, true};
     const StorageUnit* unit = find_unit(node, channel.unit);
-    const Capacity& capacity = state[id].capacities[static_cast<std::size_t>(unit->capacity)];
+    const Capacity& capacity = state[id].capacity(unit->capacity);
     const auto total = static_cast<double>(capacity.total_mib);
     const bool is_fixed = capacity.is_shared || total == 0;
     return {channel.is_forth() ? fraction->forth : fraction->now, is_fixed ? 0 : -1 / total, true};

@@ -114,7 +114,7 @@ bool SourceReader::overflows(const Amounts& amounts, NodeId id) const {
       if (layout_.counts_spindles() && is_in_spindles(cluster_, layout_.channels[c])) continue;
       if (layout_.channels[c].unit == layout_.units[u]) taken = std::max(taken, amounts.primary[c]);
     }
-    const Capacity& capacity = state_[id].capacities[static_cast<std::size_t>(held->capacity)];
+    const Capacity& capacity = state_[id].capacity(held->capacity);
     const auto free = as_double(std::max(capacity.free_mib, capacity.forth_free_mib));
     if (taken > 0 && free + taken > as_double(capacity.total_mib)) return true;
   }

@@ -302,8 +302,7 @@ void look_at_unit_room(const Patient& patient, Findings& findings) {
         if (cluster[id].is_offline) continue;
         for (const StorageUnit& one : cluster[id].units) {
           if (one.key != unit) continue;
-          const Capacity& room =
-              patient.state[id].capacities[static_cast<std::size_t>(one.capacity)];
+          const Capacity& room = patient.state[id].capacity(one.capacity);
           if (room.free_mib < largest.size_mib)
             full.emplace_back(id, room.free_mib);
           else

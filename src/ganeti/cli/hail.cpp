@@ -214,7 +214,7 @@ std::string shortage_on_unit(const Snapshot& snapshot, const NewInstance& wanted
   for (const NodeId node : node_ids(cluster)) {
     const std::int32_t index = capacity_index(cluster[node], unit);
     if (index < 0 || cluster[node].is_offline) continue;
-    const Capacity& capacity = snapshot.state[node].capacities[static_cast<std::size_t>(index)];
+    const Capacity& capacity = snapshot.state[node].capacity(index);
     const std::int64_t free = std::max<std::int64_t>(
         0, std::min(capacity.free_mib, capacity.forth_free_mib) - capacity.reserve_mib);
     by_free.emplace(free, node);

@@ -86,8 +86,7 @@ double usable_of_unit(const Snapshot& snapshot, const Part& part, StorageKeyId k
     const Node& node = snapshot.cluster[id];
     const auto unit = std::ranges::find(node.units, key, &StorageUnit::key);
     if (node.is_offline || unit == node.units.end() || unit->is_forbidden) continue;
-    const Capacity& capacity =
-        snapshot.state[id].capacities[static_cast<std::size_t>(unit->capacity)];
+    const Capacity& capacity = snapshot.state[id].capacity(unit->capacity);
     const double here = usable_on(node, capacity.free_mib, most_kept(capacity));
     usable = capacity.is_shared ? std::max(usable, here) : usable + here;
   }

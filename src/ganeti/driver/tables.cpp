@@ -282,7 +282,7 @@ const StorageUnit* unit_of(const Row& row, const StorageKey& key) {
 const Capacity* capacity_of(const Row& row, const StorageKey& key) {
   const StorageUnit* unit = unit_of(row, key);
   if (unit == nullptr || unit->capacity < 0) return nullptr;
-  return &row.state.capacities[static_cast<std::size_t>(unit->capacity)];
+  return &row.state.capacity(unit->capacity);
 }
 
 Column free_column(const StorageKey& key) {
@@ -415,8 +415,7 @@ std::vector<UnitSummary> unit_summaries(const Cluster& cluster, const State& sta
   for (const NodeId node : nodes) {
     if (cluster[node].is_offline) continue;
     for (const StorageUnit& unit : cluster[node].units) {
-      add_unit(all[unit.key.index()],
-               state[node].capacities[static_cast<std::size_t>(unit.capacity)]);
+      add_unit(all[unit.key.index()], state[node].capacity(unit.capacity));
     }
   }
   std::erase_if(all, [](const UnitSummary& summary) { return summary.nodes == 0; });

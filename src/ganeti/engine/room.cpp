@@ -92,8 +92,7 @@ std::vector<std::string> left_after_growth(const Cluster& cluster, InstanceId id
     for (std::size_t d = 0; cluster.has_storage && d < old.disks.size(); ++d) {
       const StorageKeyId unit = old.disks[d].unit;
       if (larger.disks[d].taken_mib == old.disks[d].taken_mib) continue;
-      const Capacity& space =
-          state[at].capacities[static_cast<std::size_t>(capacity_index(node, unit))];
+      const Capacity& space = state[at].capacity(capacity_index(node, unit));
       const std::int64_t from_pool =
           space.is_shared ? admission_mib(larger, unit) - admission_mib(old, unit) : 0;
       add(space.free_mib - from_pool, to_string(cluster[unit]));

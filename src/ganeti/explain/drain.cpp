@@ -57,7 +57,7 @@ void add_disk(Node& node, NodeState& state, StorageKeyId unit, std::int64_t mib)
   state.disk_fraction = disk_fraction(node, state.free_disk, state.free_spindles);
   state.forth_disk_fraction = disk_fraction(node, state.forth_free_disk, state.forth_free_spindles);
   if (const StorageUnit* grown = find_by(node.units, unit, &StorageUnit::key)) {
-    Capacity& capacity = state.capacities[static_cast<std::size_t>(grown->capacity)];
+    Capacity& capacity = state.capacity(grown->capacity);
     capacity.total_mib += mib;
     capacity.free_mib += mib;
     capacity.forth_free_mib += mib;

@@ -28,7 +28,7 @@ void lift_units(const Refusal& refusal, const Node& node, NodeState& state) {
   const auto left = floored(refusal.available);
   for (const StorageUnit& unit : node.units) {
     if (unit.key != refusal.unit) continue;
-    Capacity& capacity = state.capacities[static_cast<std::size_t>(unit.capacity)];
+    Capacity& capacity = state.capacity(unit.capacity);
     if (const UnitRule* rule = unit_rule(refusal.rule); rule != nullptr && rule->kept != nullptr) {
       capacity.*rule->kept = std::min(capacity.*rule->kept, left);
     } else {
@@ -142,8 +142,7 @@ std::string more_of_unit(const Cluster& cluster, const NodeState& state, const R
   const StorageUnit* unit = find_by(node.units, refusal.unit, &StorageUnit::key);
   const bool is_too_small =
       unit != nullptr &&
-      static_cast<double>(state.capacities[static_cast<std::size_t>(unit->capacity)].total_mib) <
-          refusal.wanted;
+      static_cast<double>(state.capacity(unit->capacity).total_mib) < refusal.wanted;
   return is_too_small
              ? fmt::format("extend {} on {} by {} MiB", name, node.alias, missing_of(refusal))
              : fmt::format("free {} MiB more in {} on {}", missing_of(refusal), name, node.alias);

@@ -278,8 +278,7 @@ double total_of(const Cluster& cluster, const State& state, const Refusal& refus
   const Node& node = cluster[refusal.node];
   for (const StorageUnit& unit : node.units) {
     if (unit.key != refusal.unit) continue;
-    return static_cast<double>(
-        state[refusal.node].capacities[static_cast<std::size_t>(unit.capacity)].total_mib);
+    return static_cast<double>(state[refusal.node].capacity(unit.capacity).total_mib);
   }
   return node.total_disk;
 }
@@ -301,8 +300,7 @@ Setting reserve_setting(const Cluster& cluster, const Refusal& refusal) {
               node.disk_reserve = std::min(node.disk_reserve, left);
               for (const StorageUnit& unit : node.units) {
                 if (unit.key != refusal.unit) continue;
-                Capacity& capacity =
-                    snapshot.state.nodes[i].capacities[static_cast<std::size_t>(unit.capacity)];
+                Capacity& capacity = snapshot.state.nodes[i].capacity(unit.capacity);
                 capacity.reserve_mib = std::min(capacity.reserve_mib, left);
               }
             }

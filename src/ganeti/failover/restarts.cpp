@@ -32,7 +32,7 @@ bool is_suitable_host(const Cluster& cluster, const State& state, InstanceId id,
     if (disk.unit.is_none()) return true;
     const StorageUnit* unit = find_unit(node, disk.unit);
     if (unit == nullptr || unit->is_forbidden) return false;
-    const Capacity& space = state[target].capacities[static_cast<std::size_t>(unit->capacity)];
+    const Capacity& space = state[target].capacity(unit->capacity);
     return space.is_shared || space.free_mib >= disk.taken_mib;
   });
 }

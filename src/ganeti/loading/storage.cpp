@@ -114,7 +114,7 @@ void set_capacities(const Cluster& cluster, Node& node, NodeState& state) {
       capacity.is_shared = is_shared_storage_type(cluster[unit.key].type);
       state.capacities.push_back(capacity);
     }
-    Capacity& capacity = state.capacities[static_cast<std::size_t>(unit.capacity)];
+    Capacity& capacity = state.capacity(unit.capacity);
     capacity.total_mib = std::min(capacity.total_mib, unit.total_mib);
     capacity.free_mib = std::min(capacity.free_mib, unit.free_mib);
     capacity.forth_free_mib = capacity.free_mib;
@@ -237,8 +237,7 @@ void warn_volume_groups(const Snapshot& snapshot, Warnings& lines) {
   for (const NodeId id : node_ids(cluster)) {
     const Node& node = cluster[id];
     for (const StorageUnit& unit : node.units) {
-      const Capacity& capacity =
-          snapshot.state[id].capacities[static_cast<std::size_t>(unit.capacity)];
+      const Capacity& capacity = snapshot.state[id].capacity(unit.capacity);
       if (unit.free_mib == capacity.free_mib && unit.total_mib == capacity.total_mib) continue;
       names.push_back(fmt::format("{} on {}", cluster[unit.key].key, node.name));
     }

@@ -84,7 +84,7 @@ std::string node_line(const Cluster& cluster, const Node& node, const NodeState&
       line << unit.free_mib;
       continue;
     }
-    const Capacity& capacity = state.capacities[static_cast<std::size_t>(unit.capacity)];
+    const Capacity& capacity = state.capacity(unit.capacity);
     line << capacity.free_mib;
     for (const UnitRule& rule : kUnitRules) {
       if (rule.kept != nullptr) line << capacity.*rule.kept;

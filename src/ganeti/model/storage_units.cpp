@@ -238,7 +238,7 @@ MaybeRefusal check_taken(const Node& node, NodeId id, const NodeState& state,
   for_each_unit_take(*instance.instance, [&](std::int32_t disk, StorageKeyId unit, std::int64_t) {
     const std::int32_t index = capacity_index(node, unit);
     if (index < 0) return true;
-    const Capacity& capacity = state.capacities[static_cast<std::size_t>(index)];
+    const Capacity& capacity = state.capacity(index);
     const std::int64_t kept = kept_by(rule, capacity);
     if (capacity.*figure.free >= kept || (capacity.is_shared && !instance.is_new)) return true;
     refusal = Refusal{FailReason::Disk,

@@ -25,7 +25,7 @@ const Capacity* capacity_of(const Cluster& cluster, const State& start, NodeId n
                             StorageKeyId unit) {
   const StorageUnit* held = find_unit(cluster[node], unit);
   if (held == nullptr) return nullptr;
-  return &start[node].capacities[static_cast<std::size_t>(held->capacity)];
+  return &start[node].capacity(held->capacity);
 }
 
 std::int64_t excess_of(const Capacity& capacity, bool is_forth) {

@@ -79,8 +79,7 @@ class Fractions {
     return fraction ? fraction->now : kNone;
   }
   [[nodiscard]] double share_of_mib(NodeId node, const NodeState& state) const {
-    const Capacity& capacity =
-        state.capacities[static_cast<std::size_t>(find_unit(cluster_[node], unit_)->capacity)];
+    const Capacity& capacity = state.capacity(find_unit(cluster_[node], unit_)->capacity);
     const bool is_plain = !cluster_[node].has_exclusive_storage && !capacity.is_shared &&
                           capacity.total_mib > 0 && capacity.excess_mib == 0;
     return is_plain ? 1 / static_cast<double>(capacity.total_mib) : 0;

@@ -156,7 +156,7 @@ bool has_fuller_node(const Cluster& cluster, const Part& part, const State& stat
       if (!cluster.has_storage) note(kDisk, one[id].free_disk, node.total_disk);
       for (const StorageUnit& unit :
            std::span(node.units).first(cluster.has_storage ? node.units.size() : 0)) {
-        const Capacity& space = one[id].capacities[static_cast<std::size_t>(unit.capacity)];
+        const Capacity& space = one[id].capacity(unit.capacity);
         note(unit.key, space.free_mib, static_cast<double>(space.total_mib));
       }
     }

@@ -183,7 +183,7 @@ void Occupancy::read_units(NodeId id, const NodeState& state) {
   for (const StorageUnit& unit : node.units) {
     const std::size_t index = gauge_of_unit_[unit.key.index()];
     if (index == 0) continue;
-    const Capacity& capacity = state.capacities[static_cast<std::size_t>(unit.capacity)];
+    const Capacity& capacity = state.capacity(unit.capacity);
     Gauge& space = gauge(id, index) = {};
     if (capacity.is_shared) continue;
 

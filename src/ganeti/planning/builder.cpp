@@ -188,7 +188,7 @@ Value storage_of(const Cluster& cluster, const Node& node, const NodeState& stat
   Value units = Value::map();
   for (const StorageUnit& unit : node.units) {
     if (unit.capacity < 0) continue;
-    const Capacity& capacity = state.capacities[static_cast<std::size_t>(unit.capacity)];
+    const Capacity& capacity = state.capacity(unit.capacity);
     units.set(to_string(cluster[unit.key]),
               gauge(capacity.free_mib * kBytesPerMib, capacity.total_mib * kBytesPerMib));
   }
@@ -229,7 +229,7 @@ Value promised_storage(const Cluster& cluster, const Node& node, const NodeState
   Value units = Value::map();
   for (const StorageUnit& unit : node.units) {
     if (unit.capacity < 0) continue;
-    const Capacity& capacity = state.capacities[static_cast<std::size_t>(unit.capacity)];
+    const Capacity& capacity = state.capacity(unit.capacity);
     units.set(to_string(cluster[unit.key]),
               (capacity.free_mib - capacity.forth_free_mib) * kBytesPerMib);
   }

@@ -313,7 +313,7 @@ class DrainPacker {
     return !cluster_.has_storage || std::ranges::all_of(instance.disks, [&](const Disk& disk) {
       const std::int32_t index = capacity_index(cluster_[node], disk.unit);
       if (index < 0) return disk.unit.is_none();
-      const Capacity& space = trial_.state()[node].capacities[static_cast<std::size_t>(index)];
+      const Capacity& space = trial_.state()[node].capacity(index);
       return space.is_shared || space.free_mib >= disk.taken_mib;
     });
   }

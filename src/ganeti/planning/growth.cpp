@@ -125,7 +125,7 @@ class GrowthSearch {
       if (unit == nullptr || unit->is_forbidden) {
         need(mib, static_cast<double>(mib), "MiB of the missing or forbidden unit ", key);
       } else if (mib > 0) {
-        const Capacity& space = before.capacities[static_cast<std::size_t>(unit->capacity)];
+        const Capacity& space = before.capacity(unit->capacity);
         need(mib - most_to_take(space, !is_strict()), static_cast<double>(space.total_mib),
              "MiB of ", key);
       }

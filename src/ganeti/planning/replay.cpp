@@ -262,7 +262,7 @@ std::vector<plan::Margin> space_during_copies(const Cluster& cluster, const Stat
     for (const StorageUnit& unit : cluster[node].units) {
       const StorageKey& key = cluster[unit.key];
       if (unit.capacity < 0 || !is_volume_group(key) || !added.contains(key.key)) continue;
-      const Capacity& space = state[node].capacities[static_cast<std::size_t>(unit.capacity)];
+      const Capacity& space = state[node].capacity(unit.capacity);
       margins.push_back({"free space", cluster[node].name + " " + to_string(key),
                          std::max<std::int64_t>(0, space.free_mib - added[key.key]) * kBytesPerMib,
                          most_kept(space) * kBytesPerMib});
@@ -501,7 +501,7 @@ std::vector<plan::Margin> PlanState::margins() const {
     }
     for (const StorageUnit& unit : node.units) {
       if (unit.capacity < 0) continue;
-      const Capacity& capacity = now.capacities[static_cast<std::size_t>(unit.capacity)];
+      const Capacity& capacity = now.capacity(unit.capacity);
       if (capacity.is_shared) continue;
       keep_least(space, {"free space", node.name + " " + to_string(cluster_[unit.key]),
                          capacity.free_mib * kBytesPerMib, most_kept(capacity) * kBytesPerMib});

@@ -113,7 +113,7 @@ std::optional<UnitFraction> unit_fraction(const Cluster& cluster, const Node& no
   if (found == nullptr) return std::nullopt;
   if (counts_spindles(cluster, node, unit))
     return UnitFraction{state.disk_fraction, state.forth_disk_fraction};
-  const Capacity& capacity = state.capacities[static_cast<std::size_t>(found->capacity)];
+  const Capacity& capacity = state.capacity(found->capacity);
   const auto total = static_cast<double>(capacity.total_mib);
   return UnitFraction{free_fraction(static_cast<double>(capacity.free_mib), total),
                       free_fraction(static_cast<double>(capacity.forth_free_mib), total)};
