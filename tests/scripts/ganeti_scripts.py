@@ -28,6 +28,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 TIERS = "hcheck -t tests/scripts/tiers.data --json --what-if"
 PLANS = {
+    "hbal short outage": "hbal -t data/ganeti/office.data -O hv03 -E --no-disk-moves --json",
     "hbal with storage units": "hbal -t data/ganeti/split-units.data --json",
     "hbal drain": "hbal -t tests/golden/hbal/evacuation-names-what-stays/cluster.data -O n1 -E --json",
     "hail evacuation": "hail tests/golden/hail/plan-tells-why-instances-stay/request.json --plan /dev/stderr 2>&1 >/dev/null | "
