@@ -112,6 +112,16 @@ class FailureSimulation(SiteTest):
             space = self.run_tool("hspace", "-t", "site.data", "--disk-template=plain", "--standard-alloc=20g,4g,1", "-l", "3", "--json")
             self.assertEqual(json.loads(space.stdout)["summary"]["standard_instances"], 3)
 
+    def test_an_offline_or_drained_node_takes_over_nothing(self):
+        for template in ("plain", "rbd"):
+            site = empty_site()
+            put(site, instance("first", template, memory_gib=40), "a0")
+            put(site, instance("second", template, memory_gib=40), "a1")
+            for site.nodes[2].state, failing in (("online", 0), ("drained", 2)):
+                self.assertEqual(self.allocate(site, instance("new", template), group_name="a")["success"], not failing)
+                keys = self.run_tool("hcheck", "-t", "site.data", "--machine-readable", "--no-simulation").stdout
+                self.assertIn(f"HCHECK_INIT_CLUSTER_GN1_FAIL={failing}\n", keys)
+
     def test_the_policy_still_applies_to_a_new_instance(self):
         self.assertIn("FailDisk", self.allocate(empty_site(), instance("new", "plain", disk_gib=400))["info"])
 
@@ -156,6 +166,10 @@ class Firmware(SiteTest):
                 for source in (["-I", "request.json"], ["-t", "site.data"], ["-t", "first.pre-ialloc"], ["-t", "second.pre-ialloc"]):
                     self.assertEqual(self.policy_findings(*source), [], (template, has_units, source))
                 self.assertEqual((self.folder / "first.pre-ialloc").read_text(), (self.folder / "second.pre-ialloc").read_text())
+
+    def test_it_does_not_grow_if_the_snapshot_lists_no_disks(self):
+        text = self.uefi_site("plain", has_units=False).text()
+        self.assertIn("firmware disk", self.run_tool("hbal", "-t", "-", "--make-room=instance=uefi,disk1=+1g", input=text, status=1).stderr)
 
     def test_a_wrong_size_in_a_snapshot_is_an_error(self):
         text = self.uefi_site("plain", has_units=False).text().replace("firmware_size=32", "firmware_size=200000")

@@ -29,14 +29,13 @@ class FailureCheck::Departure {
     return unless_home(id, check_.fail_over(id));
   }
 
-  /// Offline nodes are targets too, because htools does not leave them out.
   bool surely_take(const std::vector<InstanceId>& /*shared*/,
                    const std::vector<InstanceId>& /*fixed*/) {
     const Cluster& cluster = check_.roster_.cluster;
     for (const NodeId other : check_.nodes_) {
       if (cluster[other].group != cluster[node_].group) continue;
       group_.push_back(other);
-      if (other != node_) targets_.push_back(other);
+      if (other != node_ && !cluster[other].is_offline) targets_.push_back(other);
     }
     return false;
   }

@@ -120,7 +120,7 @@ namespace ballast::ganeti::alloc {
 
 class FailureCheck : public FailureSteps {
  public:
-  /// Instances may go to those of `nodes` that are in the failed node's group.
+  /// Instances may go to those of `nodes` that are online and in the failed node's group.
   FailureCheck(const Roster& roster, State state, std::vector<NodeId> nodes);
   FailureCheck(const Cluster& cluster, const State& state)
       : FailureCheck({cluster}, state, whole_part(cluster).nodes) {}

@@ -54,7 +54,7 @@ FailureSimulator::FailureSimulator(const Roster& roster, const State& state,
     const Node& node = cluster_[id];
     changed(id);
     is_inside_[id.index()] = true;
-    members_[node.group.index()].push_back(id);
+    if (!node.is_offline) members_[node.group.index()].push_back(id);
     has_migration_tags_ = has_migration_tags_ || !node.migration_tags.empty();
     has_location_tags_ = has_location_tags_ || !node.location_tags.empty();
   }

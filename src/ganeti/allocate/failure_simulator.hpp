@@ -98,7 +98,7 @@ class FailureSimulator {
   std::optional<GroupId> scope_;  ///< whose score decides where an instance is recreated
   std::vector<bool> is_inside_;
   std::vector<double> least_left_;
-  std::vector<std::vector<NodeId>> members_;                     ///< by group
+  std::vector<std::vector<NodeId>> members_;                     ///< online nodes, by group
   std::set<Footprint> known_;                                    ///< equal instances share one
   std::vector<const Footprint*> footprints_;                     ///< by instance, once needed
   std::vector<std::optional<Residents<InstanceId>>> residents_;  ///< by node, once needed

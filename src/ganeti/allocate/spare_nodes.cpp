@@ -127,22 +127,11 @@ class LeavingSearch {
       if (!cluster_[other].is_offline && after[other].fails_n1 && !state_[other].fails_n1)
         return KeptNode{node, KeptNode::Why::LosesN1, InstanceId(), other};
     }
-    for (const NodeId other : nodes_that_cannot_be_emptied(remaining(), after)) {
+    for (const NodeId other : nodes_that_cannot_be_emptied(cluster_, after)) {
       if (!cluster_[other].is_offline && !contains(stuck_, other))
         return KeptNode{node, KeptNode::Why::CannotBeEmptied, InstanceId(), other};
     }
     return std::nullopt;
-  }
-
-  /// The N+1 test also looks at offline nodes as places; those that are gone are none.
-  [[nodiscard]] Cluster remaining() const {
-    Cluster rest = cluster_;
-    const GroupId nowhere(rest.groups.size());
-    rest.groups.emplace_back();
-    for (Node& node : rest.nodes) {
-      if (node.is_offline) node.group = nowhere;
-    }
-    return rest;
   }
 
   Cluster cluster_;
