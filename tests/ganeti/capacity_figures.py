@@ -147,8 +147,9 @@ class NodeUnits(unittest.TestCase):
     def test_storage_without_a_reported_size_has_no_row(self):
         text = self.TEXT.replace("\n\n\n\n", "\n\nvm|1024|1024|1|running|Y|a||rbd||1|-|N\n\n\n")
         tables = report("hinfo", text)["tables"]
-        self.assertIn("rados/*", [row["unit"] for row in tables["units"]])
-        self.assertNotIn("rados/*", [row["unit"] for row in tables["node_units"]])
+        for name in ("units", "node_units"):
+            self.assertTrue(tables[name])
+            self.assertNotIn("rados/*", [row["unit"] for row in tables[name]])
 
 
 if __name__ == "__main__":

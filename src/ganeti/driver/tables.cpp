@@ -12,6 +12,7 @@
 #include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
 #include "core/terminal_text.hpp"
+#include "ganeti/loading/unlimited_units.hpp"
 #include "ganeti/model/lookup.hpp"
 #include "ganeti/model/messages.hpp"
 #include "ganeti/model/move.hpp"
@@ -418,7 +419,10 @@ std::vector<UnitSummary> unit_summaries(const Cluster& cluster, const State& sta
       add_unit(all[unit.key.index()], state[node].capacity(unit.capacity));
     }
   }
-  std::erase_if(all, [](const UnitSummary& summary) { return summary.nodes == 0; });
+  // The size of an unlimited unit is made up.
+  std::erase_if(all, [&](const UnitSummary& summary) {
+    return summary.nodes == 0 || cluster[summary.unit].key == kUnlimitedKey;
+  });
   const ScoreDetail score = score_detail(cluster, state, nodes);
   for (UnitSummary& summary : all) summary.deviation = deviation_of(score, summary.unit);
   return all;

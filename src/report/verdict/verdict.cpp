@@ -552,8 +552,11 @@ class FillSurvey {
           extra(&node, "memory_reserved_bytes") + extra(&node, "memory_promised_bytes"));
       const Value* storage = node.find("storage_bytes");
       if (const auto* units = storage == nullptr ? nullptr : storage->get<ValueMap>()) {
-        for (const auto& [unit, gauge] : *units)
-          add(unit, name, &gauge, extra(node.find("storage_promised_bytes"), unit));
+        for (const auto& [unit, gauge] : *units) {
+          // The key "*" stands for storage whose size Ganeti does not report.
+          if (!unit.ends_with("/*"))
+            add(unit, name, &gauge, extra(node.find("storage_promised_bytes"), unit));
+        }
       } else {
         add("disk", name, node.find("disk_bytes"), extra(&node, "disk_promised_bytes"));
       }
