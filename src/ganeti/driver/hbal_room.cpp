@@ -72,12 +72,13 @@ Result<std::string> grow_disk(const Cluster& cluster, Instance& instance,
     return fail(
         "the snapshot does not list its disks; give the increase after a +, or use hscan "
         "--storage");
-  if (!is_total && (number ? *number >= disks.size() : data_disks != 1))
+  const bool are_numbers_known = !is_total || disks.size() > 1;
+  if (are_numbers_known && (number ? *number >= disks.size() : data_disks != 1))
     return fail(fmt::format("it has {}; select one as diskN, counted from 0",
                             counted(disks.size(), "disk")));
   const auto first =
       static_cast<std::size_t>(std::ranges::find(disks, false, &Disk::is_firmware) - disks.begin());
-  Disk& disk = *disks[is_total ? first : number.value_or(first)];
+  Disk& disk = *disks[are_numbers_known ? number.value_or(first) : first];
   if (disk.is_firmware) return fail("Ganeti cannot grow a firmware disk");
   const auto more = increase_of("MiB on that disk", data_mib(instance, disk), amount);
   if (!more) return fail(more.error());

@@ -189,8 +189,7 @@ class StorageSources {
   }
 
   Status overlay(const std::string& path, Snapshot saved) {
-    const auto reasons =
-        overlay_storage(snapshot_, {std::move(saved), configuration_});
+    const auto reasons = overlay_storage(snapshot_, {std::move(saved), configuration_});
     if (!reasons) return fail(reasons.error());
     snapshot_.cluster.storage_file = path;
     if (reasons->empty()) return {};
