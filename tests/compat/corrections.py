@@ -13,6 +13,7 @@ UPGRADED = {
 }
 
 CORRECTED = {
+    "current: hail -t office.data new-instance.json: lost: output of 1 lines, *": "The text of FailN1 now ends with the instance that has no place.",
     **{f"*-a4a716e5: {line}": "That release passed a roll during a pending restart of all pods, which its own status called unhealthy."
        for line in ("hplan check --current stored/saved-pool stored/pool.json --json: lost: exit status 0",
                     'plan pool * fails its check: All 44 steps are valid. The verdict is now "not safe"; *')},

@@ -323,19 +323,13 @@ std::string incomplete_line(const Cluster& cluster, const State& state,
                             std::span<const Part> parts) {
   for (const Part& part : parts) {
     for (const InstanceId id : part.instances) {
-      if (!has_secondary(cluster[id].disk_template)) continue;
-      const NodeId secondary = state[id].secondary;
-      if (secondary.is_none()) {
+      if (has_secondary(cluster[id].disk_template) && state[id].secondary.is_none()) {
         return fmt::format("hcheck: instance {} has the disk template drbd but no secondary node\n",
                            cluster[id].name);
       }
-      if (cluster[secondary].group != part.group) {
-        return fmt::format("hcheck: instance {}: its secondary node {} is not in its group {}\n",
-                           cluster[id].name, cluster[secondary].name, cluster[part.group].name);
-      }
     }
   }
-  return "hcheck: the secondary node of an instance is not in its group\n";
+  return "hcheck: a DRBD instance has no secondary node\n";
 }
 
 }  // namespace ballast::ganeti::cli

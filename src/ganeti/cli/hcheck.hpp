@@ -42,8 +42,8 @@ std::string group_uuid_lines(const Cluster& cluster);
 std::string group_lines(std::span<const GroupHealth> groups, Stage stage);
 std::string cluster_lines(std::span<const GroupHealth> groups, bool needs_rebalancing, Stage stage);
 
-/// The first instance of the parts that hcheck cannot judge, since its secondary node is missing or
-/// outside its group: our line where the reference dies.
+/// The first instance of the parts that hcheck cannot judge, since its secondary node is missing:
+/// our line where the reference dies.
 std::string incomplete_line(const Cluster& cluster, const State& state,
                             std::span<const Part> parts);
 

@@ -100,8 +100,7 @@ std::string line_of(CapacityFailure failure, const Output& output) {
       return output.program() + ": divide by zero\n";
     case CapacityFailure::ReferenceWouldDie:
       return output.role() +
-             ": cannot test the failover of a DRBD instance whose secondary node is missing or in "
-             "another group\n";
+             ": cannot test the failover of a DRBD instance without a secondary node\n";
     case CapacityFailure::TooMany:
       return fmt::format("{}: more than {} instances fit; use -l to limit the run\n", output.role(),
                          ganeti::kMostPlaced);

@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""Judges for the faults of htools' failure simulation and of its requests that name a node group.
+"""Judges for the faults of htools' failure simulation.
 
 As in miscounts.py, each finds the cause in the input first. Both programs must then agree on an input without the cause."""
 import copy
 import dataclasses
-import json
 import re
 
 from support import miscounts, sources
 
 OBSTACLE = re.compile(rb"\. If (\S+) failed, (\S+) \(-?\d+ MiB of memory, -?\d+ MiB of disk\) "
                       rb"could not (?:be recreated|start) on (?:another|its secondary) node")
+DECISIONS = re.compile(rb'"result":.*|GN1_FAIL=\d+|evacuateable: \d+|\d+ instances allocated|HTS_(?:ALLOC_COUNT|TSPEC)=.*')
 RECREATED = ("plain", "file", "blockdev")  # htools does not count blockdev as shared storage here.
 SPEC_KEYS = ("memory-size", "cpu-count", "disk-size", "disk-count", "nic-count", "spindle-use")
 
@@ -113,44 +113,58 @@ def outside_policy(case, reference, ours, agrees):
     return is_unchanged and mine.status == ours.status and agrees(corrected, theirs, mine)
 
 
-# Requests for one group.
+# Offline nodes: htools restarts and recreates instances on them.
 
-def named_group(document):
-    name = document["request"].get("group_name")
-    return next((uuid for uuid, group in document["nodegroups"].items() if name in (uuid, group["name"])), None)
-
-
-def is_dedicated(document):
-    group = named_group(document)
-    meant = {uuid for uuid, one in document["nodegroups"].items() if (uuid == group if group else one["alloc_policy"] != "unallocable")}
-    return all(node["ndparams"]["exclusive_storage"] for node in document["nodes"].values() if node["group"] in meant)
+def has_closed_target(text, case):
+    """Whether an offline node has memory, and its group an instance that does not fail over to a secondary, or may get one."""
+    closed = miscounts.offline_nodes(case, text)
+    group_of = {row[0]: row[8] for row in miscounts.rows(text, 1)}
+    groups = {row[8] for row in miscounts.rows(text, 1) if row[0] in closed and float(row[1]) > 0}
+    return bool(groups) and (case.tool != "hcheck" or any(row[8] != "drbd" and group_of[row[6]] in groups for row in miscounts.rows(text, 2)))
 
 
-def keep_group(document, group):
-    """The other nodes stay without their own instances, because they may have secondaries of this group."""
-    document["instances"] = {name: one for name, one in document["instances"].items()
-                             if any(document["nodes"][node]["group"] == group for node in one["nodes"])}
-    document["instances"] = dict(sorted(document["instances"].items(), key=lambda item: document["nodes"][item[1]["nodes"][0]]["group"] != group))
+def with_full_nodes(content, names):
+    """These nodes keep their memory, but no instance can use it."""
+    if hasattr(content, "value"):
+        changed = copy.deepcopy(content)
+        for name in names:
+            changed.value["nodes"][name]["free_memory"] = 0
+        return changed
+    sections = sources.sections_of(content if isinstance(content, bytes) else content.render())
+    for row in sections[1]:
+        row[3] = "0" if row[0] in names else row[3]
+    return miscounts.bytes_of("\n".join("".join("|".join(row) + "\n" for row in rows) for rows in sections))
 
 
-def other_groups(case, _reference, ours, agrees):
-    document = document_of(case)
-    if not document or ours.status or document["request"]["type"] not in ("allocate", "multi-allocate") or len(document["nodegroups"]) < 2:
+def offline_targets(case, reference, ours, agrees):
+    """Both must agree if the offline nodes have no free memory. That leaves our result as it is, unless it also ends a DRBD failover."""
+    if case.tool not in ("hail", "hcheck", "hspace") or reference.status == 2:
         return False
-    group = named_group(document)
-    if not group and not is_dedicated(document):
+    is_simulated = case.tool == "hspace" and miscounts.options(case, "--simulate")
+    text = miscounts.filled(miscounts.with_words(case, ["-l", "0"]), ours.pair)[1]["standard"] if is_simulated else miscounts.snapshot_of(case, ours.pair)
+    if not text or not has_closed_target(text, case):
         return False
-    if saved := ours.written.get("out.post-ialloc"):
-        has_all = all(f"\n{name}|".encode() in saved for name in (*document["nodes"], *document["instances"]))
-        if not has_all and not miscounts.options(case, "-t", "--simulate"):
-            return False
-    corrected = miscounts.without(with_document(case, lambda one: keep_group(one, group)) if group else case, "-S")
+    closed = {row[0] for row in miscounts.rows(text, 1) if float(row[1]) > 0} & miscounts.offline_nodes(case, text)
+    source = case
+    if is_simulated:
+        source = miscounts.with_words(miscounts.without(case, "--simulate", "-t"), ["-t", "cluster.data"],
+                                      files={**case.files, "cluster.data": miscounts.bytes_of(text)})
+    name = next((name for name in ("cluster.data", "request.json") if name in source.files), None)
+    if name is None:
+        return False
+    corrected = dataclasses.replace(source, files={**source.files, name: with_full_nodes(source.files[name], closed)})
     theirs, mine = ours.pair.run(corrected)
-    return mine.stdout == ours.stdout and agrees(corrected, theirs, mine)
+    if not agrees(corrected, theirs, mine):
+        return False
+    unchecked = miscounts.with_words(case, ["--no-capacity-checks"])
+    is_secondary = any(row[7] in closed for row in miscounts.rows(text, 2))
+    return DECISIONS.findall(mine.stdout) == DECISIONS.findall(ours.stdout) or (is_secondary and agrees(unchecked, *ours.pair.run(unchecked)))
 
+
+# Split instances: htools looks for the secondary among the nodes of one group.
 
 def split_instances(case, reference, ours, agrees):
-    if b"CallStack" not in reference.stdout + reference.stderr or case.tool not in ("hail", "hcheck"):
+    if b"CallStack" not in reference.stdout + reference.stderr or case.tool not in ("hail", "hcheck", "hspace"):
         return False
     if "cluster.data" in case.files:
         sections = sources.sections_of(case.contents()["cluster.data"])
@@ -162,23 +176,19 @@ def split_instances(case, reference, ours, agrees):
             document["instances"] = {name: one for name, one in document["instances"].items()
                                      if len({document["nodes"][node]["group"] for node in one["nodes"]}) == 1}
         corrected = with_document(case, drop) if document_of(case) else case
-    has_result = ours.stdout.startswith(b'{"success"') if case.tool == "hail" else re.search(rb"Cluster is not healthy|HCHECK_OK=1", ours.stdout)
-    return bool(has_result) and corrected.contents() != case.contents() and agrees(corrected, *ours.pair.run(corrected))
+    has_result = ours.status == 0 or b"Cluster is not healthy" in ours.stdout
+    return has_result and corrected.contents() != case.contents() and agrees(corrected, *ours.pair.run(corrected))
 
 
-def dedicated_batch(case, _reference, ours, agrees):
-    """The first instance gets the node that htools gives it, and no node gets more memory than it has free."""
-    document = document_of(case)
-    if not document or ours.status or document["request"]["type"] != "multi-allocate" or not is_dedicated(document):
+# hail -S: after an allocation in one group, htools has forgotten the nodes of the others.
+
+def unsaved_groups(case, reference, ours, agrees):
+    document, saved = document_of(case), ours.written.get("out.post-ialloc")
+    if not document or not saved or document["request"]["type"] not in ("allocate", "multi-allocate"):
         return False
-    wanted = {one["name"]: one for one in document["request"]["instances"]}
-    if len(wanted) < 2 or not (named_group(document) or len(document["nodegroups"]) > 1):
-        return False
-    placed = dict((json.loads(ours.stdout)["result"] or [[]])[0])
-    for node in {nodes[0] for nodes in placed.values()}:
-        if sum(wanted[name]["memory"] for name, nodes in placed.items() if nodes[0] == node) > document["nodes"][node]["free_memory"]:
-            return False
-    first = with_document(case, lambda one: one["request"].update(instances=one["request"]["instances"][:1]))
-    theirs, mine = ours.pair.run(first)
-    alone = dict((json.loads(mine.stdout)["result"] or [[]])[0])
-    return (not placed or alone.items() <= placed.items()) and agrees(first, theirs, mine)
+
+    def has_all(text):
+        return all(f"\n{name}|".encode() in text for name in (*document["nodes"], *document["instances"]))
+
+    unsaved = miscounts.without(case, "-S")
+    return has_all(saved) and not has_all(reference.written.get("out.post-ialloc", b"")) and agrees(unsaved, *ours.pair.run(unsaved))

@@ -292,13 +292,10 @@ DIFFERENCES = [
     Difference("FailN1 names the instance without a place", "htools only counts the candidates", miscount(allocation_faults.named_obstacle)),
     Difference("the failure simulation ignores the instance policy", "one old instance blocks all allocation in htools; Ganeti 4.0 fixed this too",
                miscount(allocation_faults.outside_policy)),
-    Difference("hail keeps the other groups if a request names one",
-               "htools overwrites an instance with the new one in its N+1 check, and drops the other nodes from -S",
-               miscount(allocation_faults.other_groups)),
+    Difference("no instance of a failed node goes to an offline or drained node", "htools counts such a node as a place, and misses N+1 failures",
+               miscount(allocation_faults.offline_targets)),
+    Difference("hail -S saves all groups", "htools drops the nodes of the other groups, or crashes", miscount(allocation_faults.unsaved_groups)),
     Difference("an instance that is split between groups can fail over", "htools crashes", miscount(allocation_faults.split_instances)),
-    Difference("a batch on dedicated nodes sees its earlier instances and all groups",
-               "htools books the same capacity again in a named group, and otherwise stays in the first group",
-               miscount(allocation_faults.dedicated_batch)),
 ]
 
 

@@ -43,9 +43,10 @@ TEST_CASE("mirrored and shared instances need memory elsewhere") {
   CHECK(first_of_two(line("a", "1000", "", "rbd")) == Evacuation::Impossible);
 }
 
-TEST_CASE("other instances are made anew, which the policy must allow") {
+TEST_CASE("other instances are recreated, even if the policy would reject them") {
   CHECK(first_of_two(line("a", "500", "", "plain"), kPolicy) == Evacuation::Possible);
-  CHECK(first_of_two(line("a", "500", "", "file"), kPolicy) == Evacuation::Impossible);
+  CHECK(first_of_two(line("a", "500", "", "file"), kPolicy) == Evacuation::Possible);
+  CHECK(first_of_two(line("a", "1000", "", "file"), kPolicy) == Evacuation::Impossible);
 }
 
 TEST_CASE("a DRBD instance without secondary cannot be asked about") {
