@@ -94,6 +94,12 @@ class NamedGroup(SiteTest):
         placed, failed = self.hail(site, {"type": "multi-allocate", "instances": batch})["result"]
         self.assertEqual(([nodes[0][0] for _, nodes in sorted(placed)], failed), (list("bbab"), []))
 
+    def test_the_advice_for_a_batch_moves_none_of_its_instances(self):
+        site = empty_site()
+        batch = [wanted(site, instance(f"new{i}", "rbd", memory_gib=gib), group_name="a") for i, gib in enumerate((20, 20, 20, 50))]
+        response = self.hail(site, {"type": "multi-allocate", "instances": batch}, "--explain", "--no-capacity-checks")
+        self.assertEqual([name for name, _ in response["result"][1]], ["new3"])
+
     def test_a_batch_on_dedicated_nodes_uses_each_node_once(self):
         site = empty_site(has_units=False, is_exclusive=True)
         batch = [wanted(site, instance(f"new{i}", "plain", memory_gib=40)) for i in range(4)]

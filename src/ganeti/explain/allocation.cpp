@@ -481,7 +481,10 @@ void look_for_room(const ScopedCluster& scope, const AllocateRequest& request,
                    AllocationExplanation& explanation) {
   if (!is_usual(request.wanted) || !can_moves_help(explanation) || !budget.allows()) return;
   explanation.moves_sought = room.most_moves;
-  const Scene scene = scene_of(scope);
+  Scene scene = scene_of(scope);
+  // The earlier instances of a batch do not exist yet, so nobody can move them.
+  for (std::size_t i = scope.cluster->instances.size(); i < scene.cluster.instances.size(); ++i)
+    scene.cluster.instances[i].is_movable = false;
   BalanceOptions balance;
   balance.ignore_soft_errors = room.how.ignore_soft_errors || room.how.ignore_all_soft_errors;
   MakeRoomOptions search = room;
