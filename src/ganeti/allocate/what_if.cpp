@@ -66,7 +66,11 @@ class Damage {
 class Failure {
  public:
   Failure(const Cluster& cluster, const State& state, const Loss& loss, FailureSteps& steps)
-      : cluster_(cluster), before_(state), damage_(cluster, loss), steps_(steps) {}
+      : cluster_(cluster),
+        before_(state),
+        damage_(cluster, loss),
+        is_brief_(loss.is_brief),
+        steps_(steps) {}
 
   bool keeps_all_running() {
     return std::ranges::all_of(hit_by_group(),
@@ -114,7 +118,9 @@ class Failure {
     const auto is_intact = [&](InstanceId id, NodeId node) {
       return !damage_.is_hit(cluster_[id], node);
     };
-    const Outage outage{.down = hit, .hosts = hosts, .may_use = is_intact, .needs_all = needs_all};
+    constexpr std::int64_t kBriefPatience = 1000;
+    Outage outage{.down = hit, .hosts = hosts, .may_use = is_intact, .needs_all = needs_all};
+    if (is_brief_) outage.patience = kBriefPatience;
     for (const auto& [id, move] : find_restarts(cluster_, steps_.state(), outage)) {
       if (std::erase(hit, id) == 0) continue;
       const NodeId host = steps_.force(id, move);
@@ -224,6 +230,7 @@ class Failure {
   const Cluster& cluster_;
   const State& before_;
   Damage damage_;
+  bool is_brief_;
   FailureSteps& steps_;
   std::map<NodeId, std::int64_t> wanted_;
   WhatIf result_;

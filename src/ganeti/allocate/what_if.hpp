@@ -26,6 +26,8 @@ struct LostUnit {
 struct Loss {
   std::vector<NodeId> nodes;  ///< those of lost groups, too
   std::vector<LostUnit> units;
+  /// The search for restarts gives up early, so more instances may stay down than have to.
+  bool is_brief = false;
 };
 
 enum class Fate : std::uint8_t {

@@ -421,8 +421,8 @@ Attempt CapacityFiller::ask(const InstanceSize& size) {
 
 namespace {
 
-std::size_t without_place(const Cluster& cluster, const State& state, NodeId node) {
-  const WhatIf answer = what_if(cluster, state, {{node}, {}});
+std::size_t without_place(const Cluster& cluster, const State& state, NodeId node, bool is_brief) {
+  const WhatIf answer = what_if(cluster, state, {{node}, {}, is_brief});
   return static_cast<std::size_t>(std::count_if(
       answer.affected.begin(), answer.affected.end(),
       [](const Affected& one) { return one.fate == Fate::Stuck || one.fate == Fate::Lost; }));
@@ -431,14 +431,17 @@ std::size_t without_place(const Cluster& cluster, const State& state, NodeId nod
 }  // namespace
 
 NoWorse::NoWorse(const Cluster& cluster, const State& state, std::span<const NodeId> nodes) {
-  for (const NodeId node : nodes) nodes_.emplace_back(node, without_place(cluster, state, node));
+  for (const NodeId node : nodes) {
+    const std::size_t down = without_place(cluster, state, node, false);
+    nodes_.push_back({node, down, without_place(cluster, state, node, true) <= down});
+  }
 }
 
 NodeId NoWorse::first_worse(const Cluster& cluster, const State& state) const {
   const auto worse = std::find_if(nodes_.begin(), nodes_.end(), [&](const auto& before) {
-    return without_place(cluster, state, before.first) > before.second;
+    return without_place(cluster, state, before.node, before.is_easy) > before.down;
   });
-  return worse == nodes_.end() ? NodeId() : worse->first;
+  return worse == nodes_.end() ? NodeId() : worse->node;
 }
 
 }  // namespace ballast::ganeti::alloc

@@ -35,7 +35,13 @@ class NoWorse {
   [[nodiscard]] NodeId first_worse(const Cluster& cluster, const State& state) const;
 
  private:
-  std::vector<std::pair<NodeId, std::size_t>> nodes_;  ///< with instances without a place
+  struct Baseline {
+    NodeId node;
+    std::size_t down = 0;  ///< the instances without a place
+    bool is_easy = false;  ///< A brief search is as good here, and each candidate needs a search.
+  };
+
+  std::vector<Baseline> nodes_;
 };
 
 /// The groups in which a new DRBD instance needs the global N+1 test, in index order. They have an
