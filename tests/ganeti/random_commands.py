@@ -189,6 +189,7 @@ def main():
     parser.add_argument("--count", type=int, default=3000 if harness.IS_LONG else 400, help="the number of commands")
     parser.add_argument("--keep", type=pathlib.Path, help="write the inputs to this directory")
     parser.add_argument("--errors", action="store_true", help="list the commands that end with an ordinary error")
+    parser.add_argument("--skip", action="append", default=[], metavar="TOOL", help="draw the commands of this tool, but do not run them")
     options = harness.parse_args(parser)
     faults, times, tried, answered = 0, [], collections.Counter(), collections.Counter()
     with tempfile.TemporaryDirectory() as name:
@@ -199,6 +200,8 @@ def main():
             if place == 0:
                 commands = Commands(random.Random(seed), folder)
             command = commands.draw()
+            if command[0] in options.skip:
+                continue
             shown = f"{shlex.join(command)}  (--seed {seed} --count {place + 1}; {len(commands.site.nodes)} nodes)"
             before = cpu_seconds()
             done = harness.run(*command, status=None, cwd=folder, env={"GANETI_ROOTDIR": str(folder)}, timeout=600)
@@ -210,9 +213,11 @@ def main():
                 print(f"FAULT {fault}: {shown}\n{done.stderr[-500:]}", flush=True)
             elif options.errors and not has_result(command, done):
                 print(f"error {done.stderr.strip()[-300:] or done.stdout[:300]!r}: {shown}", flush=True)
-    for seconds, shown in sorted(times, reverse=True)[:10]:
+    times.sort(reverse=True)
+    # hbal's searches would hide every other slow command.
+    for seconds, shown in times[:10] + [one for one in times[10:] if not one[1].startswith("hbal")][:5]:
         print(f"{seconds:6.2f} CPU s  {shown}")
-    print(f"{options.count} commands, {faults} faults. Results:", ", ".join(f"{tool} {answered[tool]} of {tried[tool]}" for tool in sorted(tried)))
+    print(f"{len(times)} commands, {faults} faults. Results:", ", ".join(f"{tool} {answered[tool]} of {tried[tool]}" for tool in sorted(tried)))
     is_telling = all(answered[tool] >= tried[tool] / 2 for tool in tried if tried[tool] >= COMMANDS_PER_SITE)
     return 0 if is_telling and not faults else 1
 
