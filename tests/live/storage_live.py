@@ -118,11 +118,19 @@ class Live(Sources):
         done = self.on_master("hcheck", "-L", "--storage-from", "LOCAL.data", "--json")
         self.check(json.loads(done.stdout)["kind"] == "report" and "stale" not in done.stderr, "hcheck reads it", done.stdout + done.stderr)
 
+    def stall_queue(self):
+        self.cluster.gnt("gnt-filter", "add", "--action=PAUSE", '--predicates=[["opcode", ["=", "OP_ID", "OP_NODE_QUERY_STORAGE"]]]')
+        done = self.on_master("hcheck", "-L", "--no-simulation", "--machine-readable")
+        self.check("HCHECK_OK=1" in done.stdout and "within 10 s" in done.stderr, "hcheck does not wait for a paused job", done.stdout + done.stderr)
+        statuses = self.cluster.gnt("gnt-job", "list", "--no-headers", "-o", "status").split()
+        self.check(statuses[-1] == "canceled", "and cancels it", str(statuses[-3:]))
+
     def run(self):
         self.allocate()
         self.fill_up()
         self.change_without_hail()
         self.evacuate_shared()
+        self.stall_queue()
 
 
 if __name__ == "__main__":
