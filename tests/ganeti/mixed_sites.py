@@ -128,6 +128,21 @@ class FailureSimulation(SiteTest):
                 keys = self.run_tool("hcheck", "-t", "site.data", "--machine-readable", "--no-simulation").stdout
                 self.assertIn(f"HCHECK_INIT_CLUSTER_GN1_FAIL={failing}\n", keys)
 
+    def test_a_rule_for_locations_forgets_the_nodes_that_are_not_added(self):
+        site = empty_site()
+        for number, node in enumerate(site.nodes):
+            node.tags = [f"rack:{number}"]
+        for number in range(3):
+            put(site, instance(f"web{number}", "rbd"), f"a{number}")
+        put(site, instance("web3", "rbd", memory_gib=57), "b0")
+        put(site, instance("web4", "rbd", memory_gib=1), "b0")
+        put(site, instance("filler", "rbd", memory_gib=8), "b1")
+        put(site, instance("other", "rbd", memory_gib=8), "b2")
+        (self.folder / "rules.json").write_text(json.dumps({"rules": [{"apart": "web*", "per": "rack"}]}))
+        done = self.run_tool("hspace", "-t", "-", "--disk-template=rbd", "--standard-alloc=20g,4g,1", "--nodes-for=2", "--add-node=a0",
+                             "--no-worse", "--rules=rules.json", "--json", input=site.text())
+        self.assertEqual(json.loads(done.stdout)["summary"]["nodes_to_add"], 0)
+
     def test_the_policy_still_applies_to_a_new_instance(self):
         self.assertIn("FailDisk", self.allocate(empty_site(), instance("new", "plain", disk_gib=400))["info"])
 

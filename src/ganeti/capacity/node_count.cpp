@@ -63,8 +63,7 @@ class CapacityBound {
 struct NodeTrial {
   NodeTrial(Cluster all, State start, std::size_t nodes, const CapacityOptions& options)
       : cluster(std::move(all)), state(std::move(start)) {
-    cluster.nodes.resize(nodes);
-    state.nodes.resize(nodes);
+    keep_first_nodes(cluster, state, nodes);
     planner.emplace(cluster, state, options);
   }
 

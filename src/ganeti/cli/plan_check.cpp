@@ -253,8 +253,7 @@ void drop_repeated_nodes(const plan::Plan& plan, const std::vector<std::string>&
   if (std::ranges::none_of(added, is_repeated)) return;
 
   const std::size_t count = snapshot.cluster.nodes.size() - added.size();
-  snapshot.cluster.nodes.resize(count);
-  snapshot.state.nodes.resize(count);
+  keep_first_nodes(snapshot.cluster, snapshot.state, count);
 }
 
 /// The real nodes have other names than the simulated ones, so the plan's steps never become valid.

@@ -43,6 +43,16 @@ Part whole_part(const Cluster& cluster) {
   return part;
 }
 
+void keep_first_nodes(Cluster& cluster, State& state, std::size_t count) {
+  assert(count <= cluster.nodes.size());
+  cluster.nodes.resize(count);
+  state.nodes.resize(count);
+  for (PlacementRule& rule : cluster.rules.list) {
+    if (!rule.allowed.empty()) rule.allowed.resize(count);
+    if (!rule.domain.empty()) rule.domain.resize(count);
+  }
+}
+
 Cluster with_free_memory_of(Cluster cluster, const State& state) {
   for (std::size_t i = 0; i < cluster.nodes.size(); ++i) {
     Node& node = cluster.nodes[i];

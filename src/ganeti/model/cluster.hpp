@@ -108,6 +108,9 @@ Part whole_part(const Cluster& cluster);
 /// The part of one group, which may be empty.
 Part part_of(const Cluster& cluster, const State& state, GroupId group);
 
+/// Removes the later nodes, which must have no instances, also from the rules.
+void keep_first_nodes(Cluster& cluster, State& state, std::size_t count);
+
 /// The cluster with the free memory that its nodes would report in `state`, which must come from
 /// the loading pipeline. Memory that the records do not explain stays missing.
 Cluster with_free_memory_of(Cluster cluster, const State& state);
