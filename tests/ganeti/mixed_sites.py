@@ -10,6 +10,7 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
+from random_commands import Commands
 from random_site import FIRMWARE, GIB, Instance, Node, Site
 
 POLICY = "4096,2,20480,1,1,1|128,1,1024,1,0,1;65536,8,102400,1,8,12|drbd,plain,rbd|4.0|32.0"
@@ -128,21 +129,6 @@ class FailureSimulation(SiteTest):
                 keys = self.run_tool("hcheck", "-t", "site.data", "--machine-readable", "--no-simulation").stdout
                 self.assertIn(f"HCHECK_INIT_CLUSTER_GN1_FAIL={failing}\n", keys)
 
-    def test_a_rule_for_locations_forgets_the_nodes_that_are_not_added(self):
-        site = empty_site()
-        for number, node in enumerate(site.nodes):
-            node.tags = [f"rack:{number}"]
-        for number in range(3):
-            put(site, instance(f"web{number}", "rbd"), f"a{number}")
-        put(site, instance("web3", "rbd", memory_gib=57), "b0")
-        put(site, instance("web4", "rbd", memory_gib=1), "b0")
-        put(site, instance("filler", "rbd", memory_gib=8), "b1")
-        put(site, instance("other", "rbd", memory_gib=8), "b2")
-        (self.folder / "rules.json").write_text(json.dumps({"rules": [{"apart": "web*", "per": "rack"}]}))
-        done = self.run_tool("hspace", "-t", "-", "--disk-template=rbd", "--standard-alloc=20g,4g,1", "--nodes-for=2", "--add-node=a0",
-                             "--no-worse", "--rules=rules.json", "--json", input=site.text())
-        self.assertEqual(json.loads(done.stdout)["summary"]["nodes_to_add"], 0)
-
     def test_the_policy_still_applies_to_a_new_instance(self):
         self.assertIn("FailDisk", self.allocate(empty_site(), instance("new", "plain", disk_gib=400))["info"])
 
@@ -159,6 +145,24 @@ class FailureSimulation(SiteTest):
                 self.assertFalse(response["success"])
                 self.assertRegex(response["info"], "FailN1: [36]")
                 self.assertTrue(response["info"].endswith(sentence), response["info"])
+
+
+class RandomFindings(unittest.TestCase):
+    """Commands of random_commands.py that once failed. Their sites are too intricate to write down."""
+
+    def draw(self, seed, count, expected):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        commands = Commands(random.Random(seed), folder)
+        command = [commands.draw() for _ in range(count)][-1]
+        self.assertLessEqual(set(expected), set(command), "the generator has changed")
+        return harness.run(*command, cwd=folder, env={"GANETI_ROOTDIR": str(folder)}, status=(0, 1, 3))
+
+    def test_a_rule_for_locations_forgets_the_nodes_that_are_not_added(self):
+        self.assertIn("20 more instances", self.draw(1593433, 7, ["--nodes-for=20", "--no-worse"]).stdout)
+
+    def test_the_search_leaves_an_instance_whose_nodes_are_both_down(self):
+        plan = json.loads(self.draw(1818001, 7, ["--search", "--json"]).stdout)
+        self.assertNotIn("vm9.example", [step["subject"]["name"] for step in plan["steps"]])
 
 
 class Firmware(SiteTest):

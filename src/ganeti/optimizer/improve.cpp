@@ -12,6 +12,7 @@
 #include "core/parallel.hpp"
 #include "ganeti/balance/balance.hpp"
 #include "ganeti/balance/candidates.hpp"
+#include "ganeti/failover/outages.hpp"
 #include "ganeti/model/placement_rules.hpp"
 #include "ganeti/optimizer/annealing.hpp"
 #include "ganeti/optimizer/draft.hpp"
@@ -197,6 +198,13 @@ ImproveResult improve_within(const MoveProblem& problem, const ImproveOptions& w
                             {},
                             result.plain.breaches};
     Cluster held = searched_cluster(cluster);
+    // The recovery has failed over what it could, and the walk might copy from the dead node.
+    for (const InstanceId id : part.instances) {
+      const bool is_lost =
+          is_down(cluster, id, state[id]) || cluster[state[id].primary].has_crashed;
+      if (is_lost && has_secondary(cluster[id].disk_template))
+        held.instances[id.index()].is_movable = false;
+    }
     State start = state;
     keep_units_from_filling(held, start);
     const SearchTask task{held,
