@@ -8,11 +8,11 @@ stage() {
   local name=$1 result=passed times TIMEFORMAT='%R %U %S'
   shift
   # A stage of .ci/run that calls the same stage of scripts/check is announced once.
-  [ "${BALLAST_STAGE:-}" = "$name" ] || say "stage $name"
+  [ "${ANNOUNCED_STAGE:-}" = "$name" ] || say "stage $name"
 
   # A function ignores `set -e` if its status is tested with `if` or `||`.
   set +e
-  { times=$({ time { (set -e; export BALLAST_STAGE=$name; "$@") >&3 2>&4 3>&- 4>&-; }; } 2>&1); } 3>&1 4>&2
+  { times=$({ time { (set -e; export ANNOUNCED_STAGE=$name; "$@") >&3 2>&4 3>&- 4>&-; }; } 2>&1); } 3>&1 4>&2
   local status=$?
   set -e
 
