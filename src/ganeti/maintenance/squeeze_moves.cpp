@@ -161,7 +161,8 @@ Steps SqueezeMoves::without_stopovers(const Steps& steps, const State& end) cons
   const BalanceOptions options = step_limits();
   HarmlessOrder order =
       harmless_order({cluster_, start_, part_, options, false, {}, {}}, std::move(blocks));
-  return order.stuck.empty() ? std::move(order.steps) : steps;
+  if (!order.stuck.empty()) return steps;
+  return std::move(order.steps);
 }
 
 }  // namespace ballast::ganeti
