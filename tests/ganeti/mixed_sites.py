@@ -164,6 +164,16 @@ class RandomFindings(unittest.TestCase):
         plan = json.loads(self.draw(1818001, 7, ["--search", "--json"]).stdout)
         self.assertNotIn("vm9.example", [step["subject"]["name"] for step in plan["steps"]])
 
+    def test_a_repair_copies_nothing_from_a_crashed_node(self):
+        plan = json.loads(self.draw(7000349, 5, ["--minimize=cost", "--json"]).stdout)
+        self.assertNotIn("vm69.example", [step["subject"]["name"] for step in plan["steps"]])
+
+    def test_a_repair_counts_the_offline_secondary_of_a_split_instance(self):
+        self.assertIn("Selected node group: b", self.draw(7000904, 10, ["--repair"]).stdout)
+
+    def test_a_reboot_returns_the_members_of_a_broken_rule(self):
+        self.assertIn("vm5 ", self.draw(7000002, 6, ["hroller", "--summary"]).stdout)
+
 
 class Firmware(SiteTest):
     def uefi_site(self, template, has_units=True):

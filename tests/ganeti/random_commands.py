@@ -121,7 +121,11 @@ class Commands:
 
     def new_instance(self, name):
         group = self.group()
-        instance = self.site.new_instance(name, self.rng.choice(self.site.groups[group]["templates"]))
+        template = self.rng.choice(self.site.groups[group]["templates"])
+        # A request for a kind of storage that no node of the group lists is an error.
+        if template == "file" and self.site.has_units and not any("/srv/file" in node.places for node in self.site.nodes if node.group == group):
+            template = "plain"
+        instance = self.site.new_instance(name, template)
         described = {"name": name, "required_nodes": 1 + (instance.template == "drbd")} | self.site.description(instance, self.site.has_units)
         return described | ({"group_name": group} if self.rng.random() < 0.5 else {})
 

@@ -71,9 +71,16 @@ bool is_considered(const Cluster& cluster, const State& state, const BalanceOpti
 MoveKinds move_kinds(const Cluster& cluster, const State& state, const BalanceOptions& options,
                      InstanceId id) {
   const auto kinds_with = [&](const BalanceOptions& allowed) {
-    return kinds_for(mirroring_of(cluster[id].disk_template), allowed,
-                     !is_offline(cluster, state[id].primary),
-                     is_secondary_online(cluster, state[id]));
+    const Placement& at = state[id];
+    MoveKinds all = kinds_for(mirroring_of(cluster[id].disk_template), allowed,
+                              !is_offline(cluster, at.primary), is_secondary_online(cluster, at));
+    if (at.primary.is_none() || !cluster[at.primary].has_crashed) return all;
+    const auto impossible = std::ranges::remove_if(
+        std::span(all.kinds).first(all.per_target().size()), [&](MoveKind kind) {
+          return row_of(kind).has(Leg::Replace) && copy_source(kind, at) == at.primary;
+        });
+    all.count -= static_cast<int>(impossible.size());
+    return all;
   };
   if (!cluster[id].is_unit_unknown || cluster.has_storage) return kinds_with(options);
   BalanceOptions without_copies = options;

@@ -185,6 +185,15 @@ class GroupTrips {
     };
     if (set.size() < 2 || std::ranges::any_of(set, is_known)) return false;
     for (const NodeId target : set_targets(cluster_, state(), i, draft_)) {
+      // If the rule is broken already, the way back from its other members would break it further.
+      const auto has_members = [&](RuleId rule) {
+        return cluster_.rules[rule].is_bond() &&
+               others_of_rule(cluster_, rule, target, false, view_of(state())) > 0;
+      };
+      if (std::ranges::any_of(set, [&](InstanceId one) {
+            return std::ranges::any_of(cluster_[one].rules, has_members);
+          }))
+        continue;
       const auto places = places_on(cluster_, state(), target, set, draft_, options_);
       if (!places) continue;
       const auto made = trips_.leave_together(*places);

@@ -11,6 +11,7 @@
 #include <map>
 
 #include "core/collect.hpp"
+#include "core/contains.hpp"
 #include "ganeti/balance/candidates.hpp"
 #include "ganeti/balance/short_way.hpp"
 #include "ganeti/model/messages.hpp"
@@ -676,6 +677,12 @@ std::int64_t count_violations(const RepairTask& task, const State& state) {
     if (goal.rank != GoalRank::Placement)
       count += std::ssize(goal.violations(task.cluster, state, task.part));
   }
+  // The offline secondary of a split instance is no node of this group.
+  count += std::ranges::count_if(task.part.instances, [&](InstanceId id) {
+    const NodeId secondary = state[id].secondary;
+    return !secondary.is_none() && task.cluster[secondary].is_offline &&
+           !contains(task.part.nodes, secondary);
+  });
   assert(count > 0 || meets_goals(task.cluster, state, task.part));
   return count;
 }
