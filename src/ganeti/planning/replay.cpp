@@ -56,9 +56,16 @@ std::optional<Problem> changed_migration(const Instance& instance, const plan::S
                   instance.migration == Migration::Restart ? "restart" : "pause", instance.name)};
 }
 
-bool is_positive(const Value* number) {
+bool exceeds(const Value* number, std::int64_t limit) {
   return number != nullptr && number->get<std::int64_t>() != nullptr &&
-         *number->get<std::int64_t>() > 0;
+         *number->get<std::int64_t>() > limit;
+}
+
+/// Whether the plan expects the instance to leave its primary node alive. A new primary takes two
+/// changes of roles, and the second one migrates even if the first one had to start the instance.
+bool begins_with_migration(const plan::Step& step, const Instance& instance, MoveKind kind) {
+  const std::int64_t later_mib = kind == MoveKind::ReplacePrimary ? instance.memory_mib : 0;
+  return exceeds(step.system.find("migrated_bytes"), later_mib * kBytesPerMib);
 }
 
 /// `then` is the offline node in the saved plan. A drain marks a running node as offline too, so
@@ -66,7 +73,7 @@ bool is_positive(const Value* number) {
 bool has_stopped_since(const Value& then, const Node& node) {
   const Value* memory = then.find("memory_bytes");
   return then.find("offline") == nullptr ||
-         (is_down(node) && memory != nullptr && is_positive(memory->find("total")));
+         (is_down(node) && memory != nullptr && exceeds(memory->find("total"), 0));
 }
 
 void keep_least(std::optional<plan::Margin>& least, plan::Margin margin) {
@@ -300,7 +307,7 @@ std::optional<Problem> PlanState::apply(const plan::Step& step) {
   }
   const NodeId source = state_[resolved->instance].primary;
   if (lost_.contains(source) && is_down(cluster_[source]) &&
-      is_positive(step.system.find("migrated_bytes"))) {
+      begins_with_migration(step, cluster_[resolved->instance], resolved->move.kind)) {
     return Problem{
         ProblemKind::BrokenRule,
         fmt::format("is rejected: it would migrate from {}, which is down; use hbal --recover",
