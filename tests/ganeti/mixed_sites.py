@@ -147,6 +147,35 @@ class FailureSimulation(SiteTest):
                 self.assertTrue(response["info"].endswith(sentence), response["info"])
 
 
+class CrashedNode(SiteTest):
+    """The node a1 is offline. The snapshot still has its figures, so only the state of its instances shows that it is down."""
+
+    def actions(self, site, name, *options):
+        site.nodes[1].state = "offline"
+        (self.folder / "site.data").write_text(site.text())
+        plan = json.loads(self.run_tool("hbal", "-t", "site.data", "-G", "a", "--json", *options, status=(0, 3)).stdout)
+        return [step["action"] for step in plan["steps"] if step["subject"]["name"] == name]
+
+    def test_an_instance_leaves_by_way_of_a_secondary_where_it_may_not_stay(self):
+        site = empty_site(has_units=False)
+        site.nodes.append(Node("a3", "a", 64 * GIB, 16, {"ssd": 1000 * GIB}, [], False))
+        put(site, instance("web1", "drbd"), "a1", "a0")
+        put(site, instance("web2", "plain"), "a0")
+        for one in site.instances:
+            one.tags = ["service:web"]
+        site.tags, site.nodes[2].tags = ["ballast:pin:gpu"], ["gpu:yes"]
+        site.instances[0].tags.append("gpu:yes")
+        for name in ("db1", "db2"):
+            put(site, instance(name, "drbd"), "a1", "a2")
+        self.assertEqual(self.actions(site, "web1", "-E", "--apart=service"), ["replace_primary"])
+
+    def test_a_repair_copies_nothing_from_it(self):
+        site = empty_site()
+        put(site, instance("db", "drbd", memory_gib=16), "a1", "a0")
+        put(site, instance("large", "plain", memory_gib=50), "a0")
+        self.assertEqual(self.actions(site, "db", "--repair"), [])
+
+
 class RandomFindings(unittest.TestCase):
     """Commands of random_commands.py that once failed. Their sites are too intricate to write down."""
 

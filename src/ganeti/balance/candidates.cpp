@@ -8,7 +8,9 @@
 
 #include "core/collect.hpp"
 #include "core/contains.hpp"
+#include "ganeti/failover/outages.hpp"
 #include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/node_checks.hpp"
 #include "ganeti/model/placement_rules.hpp"
 
 namespace ballast::ganeti {
@@ -74,7 +76,8 @@ MoveKinds move_kinds(const Cluster& cluster, const State& state, const BalanceOp
     const Placement& at = state[id];
     MoveKinds all = kinds_for(mirroring_of(cluster[id].disk_template), allowed,
                               !is_offline(cluster, at.primary), is_secondary_online(cluster, at));
-    if (at.primary.is_none() || !cluster[at.primary].has_crashed) return all;
+    if (!is_offline(cluster, at.primary)) return all;
+    if (!is_down(cluster[at.primary]) && !is_down(cluster, id, at)) return all;
     const auto impossible = std::ranges::remove_if(
         std::span(all.kinds).first(all.per_target().size()), [&](MoveKind kind) {
           return row_of(kind).has(Leg::Replace) && copy_source(kind, at) == at.primary;

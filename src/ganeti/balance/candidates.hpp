@@ -64,7 +64,7 @@ bool is_considered(const Cluster& cluster, const State& state, const BalanceOpti
 /// What the options let one try with instances of which only this is known.
 MoveKinds kinds_for(Mirroring mirroring, const BalanceOptions& options, bool is_primary_online,
                     bool is_secondary_online);
-/// None of them copies from a primary node that has crashed.
+/// None of them copies from a primary node that is down.
 MoveKinds move_kinds(const Cluster& cluster, const State& state, const BalanceOptions& options,
                      InstanceId instance);
 /// The part's online nodes in index order.

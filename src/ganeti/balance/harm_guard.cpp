@@ -34,14 +34,9 @@ bool has_harmful_kinds(const Cluster& cluster, const State& state, InstanceId id
 bool is_harmful_kind(const Cluster& cluster, const State& state, InstanceId id, MoveKind kind) {
   const Placement& at = state[id];
   const Node& primary = cluster[at.primary];
-  const bool is_instance_down = is_down(cluster, id, at);
-  if (row_of(kind).has(Leg::Replace) && copy_source(kind, at) == at.primary &&
-      (is_instance_down || is_down(primary)))
-    return true;
-
   // Its second failover restarts an instance that its first one has already moved or started.
   if (kind == MoveKind::ReplacePrimary)
-    return is_instance_down || is_restarted_by_move(cluster[id]);
+    return is_down(cluster, id, at) || is_restarted_by_move(cluster[id]);
   return is_restarted_by_move(cluster[id]) && ends_of(kind).primary != MoveEnd::Primary &&
          !primary.is_offline && n1_shortfall(primary, state[at.primary]) == 0 &&
          !has_tag_conflict(cluster, state, id);

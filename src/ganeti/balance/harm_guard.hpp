@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Keeps harm out of the greedy plan. The score of htools does not know takeovers, restarts or
-// crashes, so its best move can do one of these:
+// Keeps harm out of the greedy plan. The score of htools does not know takeovers or restarts,
+// so its best move can do one of these:
 //
 // - End a takeover that the cluster had. That is allowed only to get an instance off an offline
 //   node, if it has no other way.
-// - Restart an instance only for balance.
-// - Copy disks from a node that is down.
+// - Restart an instance only for balance, or twice after a crash.
 //
 // Most moves are harmless. So the guard checks only the best one, and repeats the search with its
 // check if that fails. Where htools does no harm, the plan is that of htools.
