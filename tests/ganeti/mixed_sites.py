@@ -147,6 +147,15 @@ class FailureSimulation(SiteTest):
                 self.assertTrue(response["info"].endswith(sentence), response["info"])
 
 
+class Explanations(SiteTest):
+    def test_a_rule_that_keeps_an_instance_refuses_its_secondary(self):
+        site = empty_site()
+        put(site, instance("vm", "plain"), "a0")
+        (self.folder / "rules.json").write_text(json.dumps({"rules": [{"keep-instances": ["vm"]}]}))
+        (self.folder / "request.json").write_text(json.dumps(site.request({"type": "allocate-secondary", "name": "vm"}, with_units=True)))
+        self.assertIn("2 x FailTags: rule 1: it must stay on a0 [a0]", self.run_tool("hail", "--explain", "--rules=rules.json", "request.json").stderr)
+
+
 class CrashedNode(SiteTest):
     """The node a1 is offline. The snapshot still has its figures, so only the state of its instances shows that it is down."""
 

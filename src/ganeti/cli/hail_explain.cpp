@@ -132,7 +132,7 @@ std::vector<Cause> causes_of(const Cluster& cluster, const Instance& wanted,
     }
     ++cause->count;
     const NodeId node = one.refusal->node;
-    if (!contains(cause->nodes, node)) cause->nodes.push_back(node);
+    if (!node.is_none() && !contains(cause->nodes, node)) cause->nodes.push_back(node);
   }
   for (Cause& cause : causes) std::sort(cause.nodes.begin(), cause.nodes.end());
   std::stable_sort(causes.begin(), causes.end(),

@@ -196,6 +196,11 @@ constexpr auto kKindRows = std::to_array<PlacementKind>({
 });
 static_assert(kKindRows.size() == kPlacementKinds.size(), "Each placement kind needs a row.");
 
+/// An instance that gets a secondary is placed anew, so it has no node before the change either.
+NodeId home_of(const Relocation& change) {
+  return change.before.primary.is_none() ? change.after.primary : change.before.primary;
+}
+
 MaybeRefusal check_entry(const Cluster& cluster, const Relocation& change) {
   for (const NodeId node : {change.after.primary, change.after.secondary}) {
     if (!is_new_node(change.before, node)) continue;
@@ -251,9 +256,7 @@ MaybeRefusal check_units(const Cluster& cluster, const Instance& instance, NodeI
 }
 
 bool concerns(const Cluster& cluster, const PlacementRule& rule, const Relocation& change) {
-  const bool is_new = change.before.primary.is_none();
-  const NodeId node = is_new ? change.after.primary : change.before.primary;
-  return rule.group.is_none() || cluster[node].group == rule.group;
+  return rule.group.is_none() || cluster[home_of(change)].group == rule.group;
 }
 
 std::int64_t others_of_rule(const Cluster& cluster, RuleId id, NodeId node, bool is_there,
@@ -286,7 +289,7 @@ MaybeRefusal check_rules(const Cluster& cluster, const Relocation& change, const
   if (cluster.rules.empty()) return std::nullopt;
   if (is_same_place(change.before, change.after)) return std::nullopt;
   if (change.instance->is_kept)
-    return spec_refusal(Rule::InstanceKept, change.instance->kept_by, change.before.primary);
+    return spec_refusal(Rule::InstanceKept, change.instance->kept_by, home_of(change));
   if (auto no = check_entry(cluster, change)) return no;
   if (auto no = check_pins(cluster, change)) return no;
   for (const RuleId id : change.instance->rules) {
