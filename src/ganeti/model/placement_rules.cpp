@@ -197,7 +197,7 @@ constexpr auto kKindRows = std::to_array<PlacementKind>({
 static_assert(kKindRows.size() == kPlacementKinds.size(), "Each placement kind needs a row.");
 
 /// An instance that gets a secondary is placed anew, so it has no node before the change either.
-NodeId home_of(const Relocation& change) {
+NodeId judged_node(const Relocation& change) {
   return change.before.primary.is_none() ? change.after.primary : change.before.primary;
 }
 
@@ -256,7 +256,7 @@ MaybeRefusal check_units(const Cluster& cluster, const Instance& instance, NodeI
 }
 
 bool concerns(const Cluster& cluster, const PlacementRule& rule, const Relocation& change) {
-  return rule.group.is_none() || cluster[home_of(change)].group == rule.group;
+  return rule.group.is_none() || cluster[judged_node(change)].group == rule.group;
 }
 
 std::int64_t others_of_rule(const Cluster& cluster, RuleId id, NodeId node, bool is_there,
@@ -289,7 +289,7 @@ MaybeRefusal check_rules(const Cluster& cluster, const Relocation& change, const
   if (cluster.rules.empty()) return std::nullopt;
   if (is_same_place(change.before, change.after)) return std::nullopt;
   if (change.instance->is_kept)
-    return spec_refusal(Rule::InstanceKept, change.instance->kept_by, home_of(change));
+    return spec_refusal(Rule::InstanceKept, change.instance->kept_by, judged_node(change));
   if (auto no = check_entry(cluster, change)) return no;
   if (auto no = check_pins(cluster, change)) return no;
   for (const RuleId id : change.instance->rules) {
