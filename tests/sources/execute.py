@@ -210,15 +210,19 @@ class Balancing(MasterTest):
     def test_steps_that_do_not_depend_on_a_dead_node_still_run(self):
         master = self.crashed_master()
         done = self.run_tool("hbal", "-X", "--repair", master=master)
-        self.assertEqual((done.returncode, master.sets), (3, []))
-        self.assertIn("No job was submitted", done.stderr)
-        done = self.run_tool("hbal", "-X", "--repair", "--fail-on=never", master=master)
-        skipped = set(re.findall(r"skipping move \d+ \((\w+)\)", done.stderr))
         self.assertEqual(done.returncode, 1)
-        self.assertIn("lost", skipped)
-        self.assertEqual({name for name, nodes in master.places().items() if nodes[0] == "n1"}, skipped)
-        self.assertLess(len(skipped), len(master.instances))
+        self.assertEqual([name for name, nodes in master.places().items() if "n1" in nodes], ["lost"])
+        self.assertNotIn("skipping", done.stderr)
         self.assertNotIn("lost", {job[0]["instance_name"] for jobs in master.sets for job in jobs})
+
+    def test_a_step_that_ganeti_would_reject_is_skipped(self):
+        master = mirrored(3)
+        master.instances["db1"]["mirror"] = "degraded"
+        done = self.run_tool("hbal", "-X", "-O", "n1", "-E", "--no-disk-moves", master=master)
+        self.assertEqual(done.returncode, 1)
+        self.assertEqual(re.findall(r"skipping move \d+ \((\w+)\)", done.stderr), ["db1"])
+        self.assertEqual({name: nodes[0] for name, nodes in master.places().items()}, {"db0": "n2", "db1": "n1", "db2": "n2"})
+        self.assertNotIn("db1", {job[0]["instance_name"] for jobs in master.sets for job in jobs})
 
     def test_rerun_after_a_failed_copy(self):
         for running in (True, False):
