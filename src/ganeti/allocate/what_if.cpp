@@ -69,7 +69,7 @@ class Failure {
       : cluster_(cluster),
         before_(state),
         damage_(cluster, loss),
-        is_brief_(loss.is_brief),
+        patience_(loss.patience),
         steps_(steps) {}
 
   bool keeps_all_running() {
@@ -118,9 +118,11 @@ class Failure {
     const auto is_intact = [&](InstanceId id, NodeId node) {
       return !damage_.is_hit(cluster_[id], node);
     };
-    constexpr std::int64_t kBriefPatience = 1000;
-    Outage outage{.down = hit, .hosts = hosts, .may_use = is_intact, .needs_all = needs_all};
-    if (is_brief_) outage.patience = kBriefPatience;
+    const Outage outage{.down = hit,
+                        .hosts = hosts,
+                        .may_use = is_intact,
+                        .needs_all = needs_all,
+                        .patience = patience_};
     for (const auto& [id, move] : find_restarts(cluster_, steps_.state(), outage)) {
       if (std::erase(hit, id) == 0) continue;
       const NodeId host = steps_.force(id, move);
@@ -230,7 +232,7 @@ class Failure {
   const Cluster& cluster_;
   const State& before_;
   Damage damage_;
-  bool is_brief_;
+  std::int64_t patience_;
   FailureSteps& steps_;
   std::map<NodeId, std::int64_t> wanted_;
   WhatIf result_;

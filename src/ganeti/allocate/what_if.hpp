@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "ganeti/balance/balance.hpp"
+#include "ganeti/failover/restarts.hpp"
 #include "ganeti/model/cluster.hpp"
 #include "ganeti/model/refusal.hpp"
 
@@ -26,8 +27,8 @@ struct LostUnit {
 struct Loss {
   std::vector<NodeId> nodes;  ///< those of lost groups, too
   std::vector<LostUnit> units;
-  /// The search for restarts gives up early, so more instances may stay down than have to.
-  bool is_brief = false;
+  /// Limits the search for restarts. With less, more instances may stay down than have to.
+  std::int64_t patience = Outage{}.patience;
 };
 
 enum class Fate : std::uint8_t {

@@ -421,8 +421,9 @@ Attempt CapacityFiller::ask(const InstanceSize& size) {
 
 namespace {
 
-std::size_t without_place(const Cluster& cluster, const State& state, NodeId node, bool is_brief) {
-  const WhatIf answer = what_if(cluster, state, {{node}, {}, is_brief});
+std::size_t without_place(const Cluster& cluster, const State& state, NodeId node,
+                          std::int64_t patience) {
+  const WhatIf answer = what_if(cluster, state, {{node}, {}, patience});
   return static_cast<std::size_t>(std::count_if(
       answer.affected.begin(), answer.affected.end(),
       [](const Affected& one) { return one.fate == Fate::Stuck || one.fate == Fate::Lost; }));
@@ -431,15 +432,19 @@ std::size_t without_place(const Cluster& cluster, const State& state, NodeId nod
 }  // namespace
 
 NoWorse::NoWorse(const Cluster& cluster, const State& state, std::span<const NodeId> nodes) {
+  // Every candidate repeats the search, so it is a brief one wherever that is as good at the start.
+  constexpr std::int64_t kBrief = 1000;
+  const std::int64_t full = Loss{}.patience;
   for (const NodeId node : nodes) {
-    const std::size_t down = without_place(cluster, state, node, false);
-    nodes_.push_back({node, down, without_place(cluster, state, node, true) <= down});
+    const std::size_t down = without_place(cluster, state, node, full);
+    const bool is_brief_enough = without_place(cluster, state, node, kBrief) <= down;
+    nodes_.push_back({node, down, is_brief_enough ? kBrief : full});
   }
 }
 
 NodeId NoWorse::first_worse(const Cluster& cluster, const State& state) const {
   const auto worse = std::find_if(nodes_.begin(), nodes_.end(), [&](const auto& before) {
-    return without_place(cluster, state, before.node, before.is_easy) > before.down;
+    return without_place(cluster, state, before.node, before.patience) > before.down;
   });
   return worse == nodes_.end() ? NodeId() : worse->node;
 }

@@ -37,8 +37,8 @@ class NoWorse {
  private:
   struct Baseline {
     NodeId node;
-    std::size_t down = 0;  ///< the instances without a place
-    bool is_easy = false;  ///< A brief search is as good here, and each candidate needs a search.
+    std::size_t down = 0;       ///< the instances without a place
+    std::int64_t patience = 0;  ///< Loss::patience
   };
 
   std::vector<Baseline> nodes_;
