@@ -42,6 +42,15 @@ bool is_tried(const MoveKindRow& row, const BalanceOptions& options, bool is_pri
   return row.restricted == Restricted::OffOfflinePrimary && !is_primary_online;
 }
 
+MoveKinds without_copies_from_primary(const MoveKinds& kinds, const Placement& at) {
+  MoveKinds rest{.failover = kinds.failover};
+  for (const MoveKind kind : kinds.per_target()) {
+    if (!row_of(kind).has(Leg::Replace) || copy_source(kind, at) != at.primary)
+      rest.kinds[static_cast<std::size_t>(rest.count++)] = kind;
+  }
+  return rest;
+}
+
 }  // namespace
 
 MoveKinds kinds_for(Mirroring mirroring, const BalanceOptions& options, bool is_primary_online,
@@ -72,23 +81,22 @@ bool is_considered(const Cluster& cluster, const State& state, const BalanceOpti
 
 MoveKinds move_kinds(const Cluster& cluster, const State& state, const BalanceOptions& options,
                      InstanceId id) {
+  const Placement& at = state[id];
+  const bool is_primary_online = !is_offline(cluster, at.primary);
   const auto kinds_with = [&](const BalanceOptions& allowed) {
-    const Placement& at = state[id];
-    MoveKinds all = kinds_for(mirroring_of(cluster[id].disk_template), allowed,
-                              !is_offline(cluster, at.primary), is_secondary_online(cluster, at));
-    if (!is_offline(cluster, at.primary)) return all;
-    if (!is_down(cluster[at.primary]) && !is_down(cluster, id, at)) return all;
-    const auto impossible = std::ranges::remove_if(
-        std::span(all.kinds).first(all.per_target().size()), [&](MoveKind kind) {
-          return row_of(kind).has(Leg::Replace) && copy_source(kind, at) == at.primary;
-        });
-    all.count -= static_cast<int>(impossible.size());
-    return all;
+    return kinds_for(mirroring_of(cluster[id].disk_template), allowed, is_primary_online,
+                     is_secondary_online(cluster, at));
   };
-  if (!cluster[id].is_unit_unknown || cluster.has_storage) return kinds_with(options);
-  BalanceOptions without_copies = options;
-  without_copies.disk_moves = false;
-  return kinds_with(without_copies);
+  if (cluster[id].is_unit_unknown && !cluster.has_storage) {
+    BalanceOptions without_copies = options;
+    without_copies.disk_moves = false;
+    return kinds_with(without_copies);
+  }
+
+  const bool is_primary_down =
+      !is_primary_online && (is_down(cluster[at.primary]) || is_down(cluster, id, at));
+  return is_primary_down ? without_copies_from_primary(kinds_with(options), at)
+                         : kinds_with(options);
 }
 
 std::vector<NodeId> target_nodes(const Cluster& cluster, const Part& part) {
