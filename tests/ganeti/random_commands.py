@@ -193,7 +193,6 @@ def main():
     parser.add_argument("--count", type=int, default=3000 if harness.IS_LONG else 400, help="the number of commands")
     parser.add_argument("--keep", type=pathlib.Path, help="write the inputs to this directory")
     parser.add_argument("--errors", action="store_true", help="list the commands that end with an ordinary error")
-    parser.add_argument("--skip", action="append", default=[], metavar="TOOL", help="draw the commands of this tool, but do not run them")
     options = harness.parse_args(parser)
     faults, times, tried, answered = 0, [], collections.Counter(), collections.Counter()
     with tempfile.TemporaryDirectory() as name:
@@ -204,8 +203,6 @@ def main():
             if place == 0:
                 commands = Commands(random.Random(seed), folder)
             command = commands.draw()
-            if command[0] in options.skip:
-                continue
             shown = f"{shlex.join(command)}  (--seed {seed} --count {place + 1}; {len(commands.site.nodes)} nodes)"
             before = cpu_seconds()
             done = harness.run(*command, status=None, cwd=folder, env={"GANETI_ROOTDIR": str(folder)}, timeout=600)

@@ -196,7 +196,8 @@ constexpr auto kKindRows = std::to_array<PlacementKind>({
 });
 static_assert(kKindRows.size() == kPlacementKinds.size(), "Each placement kind needs a row.");
 
-/// An instance that gets a secondary is placed anew, so it has no node before the change either.
+/// The primary node before the change, or after it for a new instance. hail also treats an instance
+/// as new when it allocates its secondary.
 NodeId judged_node(const Relocation& change) {
   return change.before.primary.is_none() ? change.after.primary : change.before.primary;
 }
