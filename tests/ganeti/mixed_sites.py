@@ -10,7 +10,6 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
-from random_commands import Commands
 from random_site import FIRMWARE, GIB, Instance, Node, Site
 
 POLICY = "4096,2,20480,1,1,1|128,1,1024,1,0,1;65536,8,102400,1,8,12|drbd,plain,rbd|4.0|32.0"
@@ -186,31 +185,29 @@ class CrashedNode(SiteTest):
 
 
 class RandomFindings(unittest.TestCase):
-    """Commands of random_commands.py that once failed. Their sites are too intricate to write down."""
+    """Faults that random_commands.py has found. Its sites are kept in `sites`, so that the generator can change."""
 
-    def draw(self, seed, count, expected):
-        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        commands = Commands(random.Random(seed), folder)
-        command = [commands.draw() for _ in range(count)][-1]
-        self.assertLessEqual(set(expected), set(command), "the generator has changed")
-        return harness.run(*command, cwd=folder, env={"GANETI_ROOTDIR": str(folder)}, status=(0, 1, 3))
+    def ask(self, tool, site, words):
+        sites = pathlib.Path(__file__).resolve().parent / "sites"
+        return harness.run(tool, "-t", f"{site}.data", *words.split(), cwd=sites, env={"GANETI_ROOTDIR": str(sites)}, status=(0, 3)).stdout
 
     def test_a_rule_for_locations_forgets_the_nodes_that_are_not_added(self):
-        self.assertIn("20 more instances", self.draw(1593433, 7, ["--nodes-for=20", "--no-worse"]).stdout)
+        words = "--disk-template=drbd --standard-alloc=100g@ssd,8g,1 --nodes-for=20 --add-node=a5.example --no-worse --rules=added-nodes.json"
+        self.assertIn("20 more instances", self.ask("hspace", "added-nodes", f"{words} --format=markdown"))
 
     def test_the_search_leaves_an_instance_whose_nodes_are_both_down(self):
-        plan = json.loads(self.draw(1818001, 7, ["--search", "--json"]).stdout)
+        plan = json.loads(self.ask("hbal", "both-nodes-down", "--search --search-steps=300 --json"))
         self.assertNotIn("vm9.example", [step["subject"]["name"] for step in plan["steps"]])
 
     def test_a_repair_copies_nothing_from_a_crashed_node(self):
-        plan = json.loads(self.draw(7000349, 5, ["--minimize=cost", "--json"]).stdout)
+        plan = json.loads(self.ask("hbal", "crashed-node", "--minimize=cost --search-steps=300 --no-instance-moves --exclude-nodes=b3.example --json"))
         self.assertNotIn("vm69.example", [step["subject"]["name"] for step in plan["steps"]])
 
     def test_a_repair_counts_the_offline_secondary_of_a_split_instance(self):
-        self.assertIn("Selected node group: b", self.draw(7000904, 10, ["--repair"]).stdout)
+        self.assertIn("Selected node group: b", self.ask("hbal", "split-instance", "--repair -C -v -v"))
 
     def test_a_reboot_returns_the_members_of_a_broken_rule(self):
-        self.assertIn("vm5 ", self.draw(7000002, 6, ["hroller", "--summary"]).stdout)
+        self.assertIn("vm5 ", self.ask("hroller", "broken-rule", "--skip-non-redundant --summary -v"))
 
 
 class Firmware(SiteTest):
