@@ -13,10 +13,12 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <optional>
 #include <set>
 #include <utility>
 
 #include "core/directory_writer.hpp"
+#include "core/numbers.hpp"
 #include "core/portable.hpp"
 
 namespace ballast {
@@ -171,6 +173,28 @@ bool is_not_regular(const std::string& path) {
   return ::stat(path.c_str(), &status) == 0 && !S_ISREG(status.st_mode);
 }
 
+/// The open descriptor that `path` stands for. A rename over the file behind it would discard what
+/// was appended to it before, and all that is written to the descriptor afterwards.
+std::optional<int> descriptor_named(const std::string& path) {
+  if (path == "-") return STDOUT_FILENO;
+
+  // A terminal is both standard streams, so only the number can tell them apart.
+  std::error_code ignored;
+  const std::filesystem::path name(path == "/dev/stderr" ? "/dev/fd/2" : path);
+  if (std::filesystem::equivalent(name.parent_path(), "/dev/fd", ignored))
+    return parse_number<int>(name.filename().string());
+
+  struct stat file{};
+  if (::stat(path.c_str(), &file) != 0) return std::nullopt;
+  for (const int descriptor : {STDOUT_FILENO, STDERR_FILENO}) {
+    struct stat stream{};
+    if (::fstat(descriptor, &stream) == 0 && stream.st_dev == file.st_dev &&
+        stream.st_ino == file.st_ino)
+      return descriptor;
+  }
+  return std::nullopt;
+}
+
 bool is_writable_or_new(const std::string& path) {
   return ::access(path.c_str(), W_OK) == 0 || errno == ENOENT;
 }
@@ -208,13 +232,8 @@ Result<std::string> read_file(const std::string& path) {
 std::string read_earlier_output(const std::string& path) {
   constexpr std::size_t kMostBytes = std::size_t{64} << 20U;
   struct stat file{};
-  if (path == "-" || ::stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode)) return "";
-  for (const int descriptor : {STDOUT_FILENO, STDERR_FILENO}) {
-    struct stat stream{};
-    if (::fstat(descriptor, &stream) == 0 && stream.st_dev == file.st_dev &&
-        stream.st_ino == file.st_ino)
-      return "";
-  }
+  if (descriptor_named(path) || ::stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode))
+    return "";
   const Descriptor fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   return fd.get() < 0 ? "" : read_all(fd.get(), kMostBytes, false).value_or("");
 }
@@ -222,8 +241,8 @@ std::string read_earlier_output(const std::string& path) {
 std::expected<void, FileError> write_file_raw(const std::string& path, std::string_view content,
                                               Readers readers) {
   const mode_t new_mode = readers == Readers::Owner ? 0600 : 0666;
-  if (path == "-") return write_fully(STDOUT_FILENO, content);
-  if (is_input(path)) return std::unexpected(FileError{EEXIST, false, true});
+  if (path != "-" && is_input(path)) return std::unexpected(FileError{EEXIST, false, true});
+  if (const auto descriptor = descriptor_named(path)) return write_fully(*descriptor, content);
   if (is_not_regular(path)) return write_through(path, content, new_mode);
   const std::string target = resolved(path);
   if (!is_writable_or_new(target)) return failure(errno);
@@ -232,6 +251,16 @@ std::expected<void, FileError> write_file_raw(const std::string& path, std::stri
   // The user may be allowed to write the file, but not its directory, or not to keep its owner.
   const int reason = written.error().error_number;
   return reason == EACCES || reason == EPERM ? write_through(target, content, new_mode) : written;
+}
+
+std::string output_target(const std::string& path) {
+  if (const auto descriptor = descriptor_named(path))
+    return "/dev/fd/" + std::to_string(*descriptor);
+  // The slash at the end of a directory's name is not part of it.
+  std::error_code error;
+  const auto target = std::filesystem::weakly_canonical(
+      std::filesystem::absolute(resolved(path), error) / "", error);
+  return error ? path : (target / "").string();
 }
 
 Status check_writable(const std::string& path) {

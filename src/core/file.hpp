@@ -48,13 +48,17 @@ enum class Readers : std::uint8_t {
 /// and set-gid bits. Links are followed, also dangling ones. Only SIGKILL or a crash can leave the
 /// temporary file behind.
 ///
-/// The write is not atomic for "-", pipes and devices, or if the directory is not writable or the
-/// owner cannot be kept.
+/// Any name of standard output or standard error, such as "-" or /dev/stderr, means that stream,
+/// and /dev/fd/N means that descriptor. The write is not atomic for these, for pipes and devices,
+/// or if the directory is not writable or the owner cannot be kept.
 Status write_file(const std::string& path, std::string_view content,
                   Readers readers = Readers::Owner);
 /// The same for the Ganeti tools, which have the messages and the file modes of htools.
 std::expected<void, FileError> write_file_raw(const std::string& path, std::string_view content,
                                               Readers readers = Readers::ByUmask);
+
+/// Equal for two names if a write to either goes to the same place.
+std::string output_target(const std::string& path);
 
 /// Fails if `path` is a directory, a read-only file, or an input of this run (see guard_inputs).
 /// It writes nothing, so a caller can check several files before it replaces the first.
