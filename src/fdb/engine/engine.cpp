@@ -84,14 +84,14 @@ engine::Answer simulate_question(const engine::InputSet& inputs, const engine::R
   // An undo applies them to the state from which it starts.
   if (!request.asks<engine::Undo>()) apply_effects(request, snapshot, cluster->options);
   const std::optional<Time> collected = cluster->loaded.collected;
-  if (const auto doubt =
-          engine::old_input_warning(inputs, request, collected, snapshot.given.status))
-    snapshot.disagreements.push_back(*doubt);
   if (const auto assumption = engine::old_input_assumption(inputs, request, collected))
     snapshot.assumptions.push_back(*assumption);
 
   engine::Answer response = respond_for_any_disks(*cluster);
   if (!response) return response;
+  if (const auto old =
+          engine::old_report_assumption(inputs, request, collected, snapshot.given.status))
+    response->assumptions.push_back(*old);
   response->notes = input_notes(snapshot);
   for (const Loaded& peer : cluster->peers) append_all(response->notes, input_notes(peer.snapshot));
   return response;

@@ -447,13 +447,12 @@ class ClusterFinder {
   }
 
   /// A kind that cannot be listed may have any number of clusters. A Role for one operator is
-  /// enough to analyze the only cluster of a namespace, as long as nothing is gated on the result.
+  /// enough to analyze the only cluster of a namespace, unless every check must be made.
   void add_unread_kinds() {
     if (options_.wants_one_cluster()) return;
     const bool is_lenient = options_.command == "analyze" && captures_.size() == 1 &&
                             !options_.all_namespaces &&
-                            !options_.planners.settings(Operator::Fdb).output.is_gated() &&
-                            !options_.planners.settings(Operator::TidbV1).output.is_gated();
+                            !options_.planners.policy(nullptr).rejects(report::Level::Unchecked);
     for (const Unread& one : unread_) {
       if (one.failure.kind == Failure::Kind::UnknownResource) continue;
       // Manifests name their clusters, so an account need not see the other kinds.

@@ -18,12 +18,6 @@
 namespace ballast::operators {
 namespace {
 
-/// Cron, monitoring and scripts give one of these options.
-bool is_unattended(const OutputOptions& output) {
-  return output.quiet_if_nothing || !output.metrics.empty() || output.is_gated() ||
-         output.detailed_exit_code;
-}
-
 engine::Request edit_request(const Frontend& frontend) {
   const Settings& settings = frontend.settings;
   engine::Request request = settings.request;
@@ -123,8 +117,7 @@ engine::OrErrors<engine::Request> Frontend::request(std::string_view command) co
 
   if (command == "roll") request.question = settings.roll_of_nodes();
   if (is_health_command(command))
-    request.question = engine::Health{.has_progress = command == "status",
-                                      .needs_fresh_inputs = is_unattended(wanted)};
+    request.question = engine::Health{.has_progress = command == "status"};
   return request;
 }
 

@@ -159,10 +159,11 @@ void write_error_metric(const std::string& file, report::Labels cluster) {
   static_cast<void>(replace_metrics(file, MetricSet::Health, metrics));
 }
 
-report::Metrics health_metrics(const HealthReport& health, const report::Labels& cluster) {
+report::Metrics health_metrics(const HealthReport& health, const report::Labels& cluster,
+                               bool needs_attention) {
   report::Metrics metrics;
   add_health_metric(cluster, std::string(report::health_word(health.verdict().health())), metrics);
-  add_cluster_metrics(cluster, health.document, health.verdict().needs_attention(), metrics);
+  add_cluster_metrics(cluster, health.document, needs_attention, metrics);
   report::add_document(health.document, metrics);
   metrics.label_all(cluster);
   return metrics;

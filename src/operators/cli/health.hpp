@@ -23,7 +23,8 @@ std::string present_health(const OutputOptions& settings, const HealthReport& he
 /// The gravest conditions and the notes, for one row of a table.
 std::string short_report(const HealthReport& health);
 
-report::Metrics health_metrics(const HealthReport& health, const report::Labels& cluster);
+report::Metrics health_metrics(const HealthReport& health, const report::Labels& cluster,
+                               bool needs_attention);
 
 /// The commands of the findings of health reports. They must not be wrapped.
 std::string budget_commands(const std::vector<Finding>& findings);

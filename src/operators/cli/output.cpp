@@ -95,10 +95,17 @@ bool is_nothing(const plan::Plan& plan) {
   return plan.result == plan::Outcome::NoChange && plan.steps.empty() && plan.blocked.empty();
 }
 
+/// The collector of the inputs may have stopped, and an old report would hide a new problem.
+bool report_needs_attention(const engine::Response& response) {
+  return response.health.value().verdict().needs_attention() ||
+         contains(response.assumptions, engine::kInputTime, &CodedText::code);
+}
+
 Status write_response_metrics(const std::string& file, const engine::Response& response) {
   if (const auto& health = response.health) {
     const report::Labels cluster = cluster_labels(health->name_space, health->name, file);
-    return replace_metrics(file, MetricSet::Health, health_metrics(*health, cluster));
+    return replace_metrics(file, MetricSet::Health,
+                           health_metrics(*health, cluster, report_needs_attention(response)));
   }
 
   const plan::Plan& plan = response.plan.value();
@@ -233,7 +240,7 @@ void Output::print(const engine::Response& response) const {
 
   // A file sends no mail, and would otherwise keep the report of an earlier run.
   const judge::HealthVerdict verdict = response.health.value().verdict();
-  if (may_be_silent && settings_.file.empty() && !verdict.needs_attention() &&
+  if (may_be_silent && settings_.file.empty() && !report_needs_attention(response) &&
       !settings_.policy().rejects(cli::standing_of(verdict.health()).level))
     return;
   streams_.out(present_health(settings_, *response.health));

@@ -41,8 +41,6 @@ struct OutputOptions {
   std::vector<std::string> inherited;
 
   [[nodiscard]] bool is_json() const { return format == Format::Json; }
-  /// Whether the user has asked for a threshold, which only a script does.
-  [[nodiscard]] bool is_gated() const { return fail_on && fail_on != cli::FailOn::Never; }
   [[nodiscard]] cli::ExitPolicy policy() const { return cli::policy_of(*this); }
   [[nodiscard]] cli::PlanStyle style() const;
 };

@@ -260,21 +260,20 @@ Result<Response> answer_roll(operators::Pool pool, const Request& request) {
 std::optional<CodedText> old_input_assumption(const InputSet& inputs, const Request& request,
                                               std::optional<std::int64_t> collected) {
   if (request.asks<Health>() || !is_old(inputs, request, collected)) return std::nullopt;
-  return CodedText{"A-INPUT-TIME", fmt::format("the inputs from {} are still current",
-                                               kube::format_time(*collected))};
+  return CodedText{kInputTime, fmt::format("the inputs from {} are still current",
+                                           kube::format_time(*collected))};
 }
 
-std::optional<CodedText> old_input_warning(const InputSet& inputs, const Request& request,
-                                           std::optional<std::int64_t> collected, bool has_status) {
-  const auto* health = std::get_if<Health>(&request.question);
-  if (health == nullptr || !health->needs_fresh_inputs) return std::nullopt;
-
+std::optional<CodedText> old_report_assumption(const InputSet& inputs, const Request& request,
+                                               std::optional<std::int64_t> collected,
+                                               bool has_status) {
   if (!collected && (has_status || !inputs.kube.empty())) collected = inputs.written_at;
-  if (!is_old(inputs, request, collected)) return std::nullopt;
-  return CodedText{std::string(operators::InputEvidence::kOutdated),
-                   fmt::format("the inputs are from {}, not from the last {} hours; check the job "
-                               "that collects them, or give --now",
-                               kube::format_time(*collected), kOldInputHours)};
+  if (!request.asks<Health>() || !is_old(inputs, request, collected)) return std::nullopt;
+  return CodedText{
+      kInputTime,
+      fmt::format(
+          "the inputs from {} are still current; check the job that collects them, or give --now",
+          kube::format_time(*collected))};
 }
 
 }  // namespace ballast::engine

@@ -73,8 +73,6 @@ struct JoinPool {};
 
 struct Health {
   bool has_progress = false;
-  bool needs_fresh_inputs =
-      false;  ///< old inputs are a problem, because nobody watches their collector
 };
 
 using Question = std::variant<Edit, Goal, Undo, Drain, Roll, JoinPool, Health>;
@@ -82,6 +80,7 @@ using Question = std::variant<Edit, Goal, Undo, Drain, Roll, JoinPool, Health>;
 /// What a plan may take for healthy without having seen it.
 enum class Premise : std::uint8_t { Nothing, WhatIsDenied, WholeCluster };
 inline constexpr const char* kPremise = "A-HEALTHY";
+inline constexpr const char* kInputTime = "A-INPUT-TIME";
 inline constexpr const char* kNoDryRun = "A-NO-DRY-RUN";
 inline constexpr const char* kUnusedInput = "W-UNUSED-INPUT";
 
@@ -219,9 +218,10 @@ void share_capacity(std::span<const SharingPlan> plans, bool are_drains);
 std::optional<CodedText> old_input_assumption(const InputSet& inputs, const Request& request,
                                               std::optional<std::int64_t> collected);
 
-/// The doubt with which a health report says that its inputs are no longer collected. If they show
-/// no time, that of their files counts, unless they are only manifests.
-std::optional<CodedText> old_input_warning(const InputSet& inputs, const Request& request,
-                                           std::optional<std::int64_t> collected, bool has_status);
+/// The same for a health report, whose verdict is about that time too. If the inputs show no time,
+/// that of their files counts, unless they are only manifests.
+std::optional<CodedText> old_report_assumption(const InputSet& inputs, const Request& request,
+                                               std::optional<std::int64_t> collected,
+                                               bool has_status);
 
 }  // namespace ballast::engine

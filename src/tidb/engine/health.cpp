@@ -375,10 +375,6 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& asked
   const Outcome& outcome = planned->outcome;
   const plan::Plan& rest = planned->plan;
 
-  if (const auto old =
-          engine::old_input_warning(cluster.inputs, cluster.request, cluster.loaded.collected,
-                                    input.live.stores_known || !input.live.uid.empty()))
-    input.live.doubts.push_back({old->code, "", old->text});
   std::vector<CodedText> assumptions = cluster.assumptions;
   // The plugin says itself why it has no output of pd-ctl.
   if (cluster.inputs.responses.empty() && !cluster.inputs.is_live && input.live.stores_known)
@@ -430,7 +426,12 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& asked
     activity.change = goal_text(input, outcome, rest);
     health.progress = operators::add_progress(rest, activity, document);
   }
-  return engine::Response{.health = std::move(health), .assumptions = cluster.assumptions};
+  engine::Response response{.health = std::move(health), .assumptions = cluster.assumptions};
+  if (const auto old =
+          engine::old_report_assumption(cluster.inputs, cluster.request, cluster.loaded.collected,
+                                        input.live.stores_known || !input.live.uid.empty()))
+    response.assumptions.push_back(*old);
+  return response;
 }
 
 }  // namespace ballast::tidb
