@@ -18,6 +18,8 @@ ballast_script_test(scripts/failed-calls scripts scripts/failed_calls.py --bin "
 ballast_script_test(scripts/long_runs scripts scripts/long_runs.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/cron scripts scripts/cron.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/exit_statuses scripts scripts/exit_statuses.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(scripts/one_answer scripts scripts/one_answer.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(scripts/output_names scripts scripts/output_names.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(ganeti/go_ahead scripts ganeti/go_ahead.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(ganeti/right_numbers scripts ganeti/right_numbers.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(ganeti/same_in_every_format scripts ganeti/same_in_every_format.py --bin "${CMAKE_BINARY_DIR}/bin")

@@ -89,6 +89,12 @@ Option Option::for_one_cluster() const {
   return changed_copy(*this, [](Option& copy) { copy.needs_one_cluster = true; });
 }
 
+Option Option::as_output(std::vector<std::string> suffixes) const {
+  Option copy = *this;
+  copy.written_suffixes = std::move(suffixes);
+  return copy;
+}
+
 Option Option::also_under(std::string key, std::function<Value()> recorded) const {
   Option copy = *this;
   copy.second_key = std::move(key);

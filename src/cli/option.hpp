@@ -82,6 +82,9 @@ struct Option {
   [[nodiscard]] Option always_recorded() const;
   /// The kubectl plugin rejects the option for several clusters.
   [[nodiscard]] Option for_one_cluster() const;
+  /// The value names an output. If the option writes several, their names are the value and one of
+  /// `suffixes`.
+  [[nodiscard]] Option as_output(std::vector<std::string> suffixes = {""}) const;
   /// Plans record some or all uses of the option under another key.
   [[nodiscard]] Option also_under(std::string key, std::function<Value()> recorded) const;
 
@@ -119,6 +122,7 @@ struct Option {
   std::function<Value()> second_value;
   bool is_always_recorded = false;
   bool needs_one_cluster = false;
+  std::vector<std::string> written_suffixes;  ///< empty unless the option names an output
 };
 
 }  // namespace ballast::cli

@@ -11,6 +11,7 @@
 
 #include "cli/configuration.hpp"
 #include "cli/option_table.hpp"
+#include "cli/output_names.hpp"
 #include "cli/plan_output.hpp"
 #include "cli/run_main.hpp"
 #include "cli/scan.hpp"
@@ -284,6 +285,11 @@ Result<ParsedLine> apply_scan(const Usage& usage, const std::vector<Option>& tab
   for (const Found& found : scan.found) {
     if (const Status applied = apply_value(usage, found); !applied) return fail(applied.error());
   }
+  if (const Status distinct = check_output_names(table);
+      !distinct && wish == ParsedLine::Wish::Run) {
+    return fail(
+        Error{fmt::format("{}: {}\n", usage.tool, distinct.error().message), {}, Fault::Usage});
+  }
   return ParsedLine{wish, std::move(scan.arguments), std::move(command), std::move(notes)};
 }
 
@@ -361,12 +367,17 @@ bool is_given(const std::vector<Option>& options, const std::vector<std::string>
                              [&](const Found& found) { return found.option->name == name; });
 }
 
-bool is_json_wanted(const std::vector<Option>& options, const std::vector<std::string>& words) {
+Format wanted_format(const std::vector<Option>& options, const std::vector<std::string>& words) {
   const std::vector<Option> table = complete_table(options);
-  return std::ranges::any_of(scan_words(table, words).found, [](const Found& found) {
-    return found.option->name == "json" ||
-           (found.option->name == "format" && found.value == "json");
-  });
+  Format format = Format::Text;
+  for (const Found& found : scan_words(table, words).found) {
+    const std::string& name = found.option->name;
+    const std::string word = name == "format" ? found.value.value_or("") : name;
+    if (word == "json") return Format::Json;
+    if (contains(kFormatWords, word)) format = format_of(word);
+    if (name == "summary" && format == Format::Text) format = Format::Brief;
+  }
+  return format;
 }
 
 std::string completion_text(const Usage& usage, const std::vector<Option>& options,

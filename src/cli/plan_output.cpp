@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// How a plan is printed, and the files that are written beside it.
+// How a plan is printed.
 #include "cli/plan_output.hpp"
 
 #include <fmt/format.h>
@@ -10,7 +10,6 @@
 #include "cli/exit_policy.hpp"
 #include "cli/option_table.hpp"
 #include "cli/options.hpp"
-#include "core/file.hpp"
 #include "core/numbers.hpp"
 #include "plan/changes.hpp"
 #include "plan/estimate.hpp"
@@ -142,21 +141,11 @@ std::vector<Option> plan_output_options(PlanOutput& output) {
   // clang-format on
 }
 
-int write_output(std::string_view text, const PlanOutput& output, std::string_view tool,
-                 Streams& streams) {
-  if (!output.file) {
-    streams.out(text);
-    return kDone;
-  }
-  const auto written = write_file(*output.file, text);
-  return written ? kDone : report_failure(streams, tool, written.error(), output.is_json());
-}
-
 int status_of(const plan::Plan& plan, const PlanOutput& output) {
   return exit_status(standing_of(plan), policy_of(output));
 }
 
-int print_plan(plan::Plan plan, const PlanOutput& output, std::string_view tool, Streams& streams) {
+int print_plan(plan::Plan plan, const PlanOutput& output, Streams& streams) {
   std::int64_t parallel = output.parallel > 0 ? output.parallel : plan::parallel_copies(plan);
   if (parallel == 0) parallel = plan.tool == "hbal" ? plan::kAllTransfers : 1;
   // The moves of a Ganeti plan carry their times, so a resumed plan needs no rate.
@@ -165,8 +154,8 @@ int print_plan(plan::Plan plan, const PlanOutput& output, std::string_view tool,
     plan::estimate_time(plan, {output.rate_mib ? output.rate_mib : recorded_rate(plan), parallel});
   const PlanStyle style{!output.file && is_colour_wanted(), output.verbose, output.summary,
                         policy_of(output).fail_on};
-  const int status = write_output(display_plan(plan, output.format, style), output, tool, streams);
-  return status == kDone ? status_of(plan, output) : status;
+  streams.out(display_plan(plan, output.format, style));
+  return status_of(plan, output);
 }
 
 namespace {

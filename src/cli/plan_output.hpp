@@ -66,13 +66,9 @@ struct PlanOutput {
 /// `output` must outlive the parsing.
 std::vector<Option> plan_output_options(PlanOutput& output);
 
-/// Text to the wished place; kDone, or kFailed with the error told.
-int write_output(std::string_view text, const PlanOutput& output, std::string_view tool,
-                 Streams& streams);
-
 int status_of(const plan::Plan& plan, const PlanOutput& output);
 
 /// Prints the plan, with times estimated again where a rate is given. Returns the exit status.
-int print_plan(plan::Plan plan, const PlanOutput& output, std::string_view tool, Streams& streams);
+int print_plan(plan::Plan plan, const PlanOutput& output, Streams& streams);
 
 }  // namespace ballast::cli

@@ -155,6 +155,7 @@ void Streams::forget() {
 
 void Streams::flush() {
   if (is_held_ || file_) return;
+  has_printed_ |= !buffer_.empty();
   if (!is_closed_ && output_error_ == 0) {
     const int error = write_all(out_descriptor_, buffer_);
     is_closed_ = error == EPIPE;
@@ -163,27 +164,47 @@ void Streams::flush() {
   buffer_.clear();
 }
 
-int run_tool(const Invocation& invocation, Streams& streams, const Tool& tool) {
-  int status = kFailed;
+void Streams::fail_script(std::string_view program, int status) {
+  // The script of a rejected plan fails by itself.
+  const bool has_no_result = status == kFailed || (status == kBlocked && buffer_.empty());
+  if (is_script_ && !has_printed_ && has_no_result)
+    buffer_ = report::failure_to_shell(program, status);
+}
+
+namespace {
+
+int status_of_tool(const Invocation& invocation, Streams& streams, const Tool& tool) {
+  std::string failure;
   try {
-    status = tool(invocation, streams);
+    return tool(invocation, streams);
   } catch (const std::bad_alloc&) {
-    streams.release();
-    streams.err(invocation.program + ": out of memory\n");
-    return kFailed;
+    failure = "out of memory";
   } catch (const std::exception& exception) {
-    streams.release();
-    streams.err(fmt::format("{}: internal error: {}\n", invocation.program, exception.what()));
-    return kFailed;
+    failure = fmt::format("internal error: {}", exception.what());
   }
+  // The output may be incomplete.
+  streams.take();
+  streams.err(fmt::format("{}: {}\n", invocation.program, failure));
+  return kFailed;
+}
+
+}  // namespace
+
+int run_tool(const Invocation& invocation, Streams& streams, const Tool& tool) {
+  int status = status_of_tool(invocation, streams, tool);
   streams.release();
-  if (streams.file()) {
+  streams.fail_script(invocation.program, status);
+
+  if (const auto file = streams.take_file()) {
     const std::string text = streams.take();
     // A run that fails without an answer leaves the file as it is.
     if (status != kDone && text.empty()) return status;
-    const auto written = write_file(*streams.file(), text, streams.file_readers());
-    return written ? status : report_failure(streams, invocation.program, written.error(), false);
+    const auto written = write_file(*file, text, streams.file_readers());
+    if (written) return status;
+    status = report_failure(streams, invocation.program, written.error(), false);
+    streams.fail_script(invocation.program, status);
   }
+
   streams.flush();
   if (streams.output_error() != 0) {
     streams.err(fmt::format("{}: standard output: {}\n", invocation.program,
@@ -215,8 +236,9 @@ int run_main(int argc, char** argv, const Tool& tool) {
 
 namespace {
 
-/// Ganeti's tests demand status 2 for a line that htools cannot parse. But whoever asks for
-/// --detailed-exit-code, even in Terraform's spelling, would take that for a plan with changes.
+/// Ganeti's htools-invalid.test demands status 2 for a line that htools cannot parse. But whoever
+/// asks for --detailed-exit-code, even in Terraform's spelling, would take that for a plan with
+/// changes.
 int status_of_bad_line(const Usage& usage, const std::vector<Option>& options,
                        const std::vector<std::string>& words) {
   constexpr int kSyntaxErrorOfHtools = 2;
@@ -225,6 +247,7 @@ int status_of_bad_line(const Usage& usage, const std::vector<Option>& options,
   };
   std::vector<std::string> arguments;
   const bool is_as_htools = is_ganeti_tool(usage.tool) &&
+                            wanted_format(options, words) == Format::Text &&
                             !scan_options(usage, options, words, arguments) &&
                             std::ranges::none_of(words, asks_for_detail);
   return is_as_htools ? kSyntaxErrorOfHtools : kFailed;
@@ -239,7 +262,9 @@ Opening open_command_line(const Usage& usage, const std::vector<Option>& options
   if (!parsed) {
     const int status = status_of_bad_line(usage, options, words);
     streams.err(parsed.error().message);
-    if (is_json_wanted(options, words)) {
+    const Format format = wanted_format(options, words);
+    streams.expect(format);
+    if (format == Format::Json) {
       Error told = parsed.error();
       // The document tells what is wrong; the help that follows it on standard error is for people.
       told.message = told.message.substr(0, told.message.find("\n\n"));

@@ -49,7 +49,14 @@ class Streams {
   /// Its text is not fitted to the terminal.
   void write_to(std::string file, Readers readers = Readers::Owner);
   [[nodiscard]] const std::optional<std::string>& file() const { return file_; }
+  /// Returns the file of write_to(), if any. Later output goes to standard output again.
+  std::optional<std::string> take_file() { return std::exchange(file_, std::nullopt); }
   [[nodiscard]] Readers file_readers() const { return file_readers_; }
+  /// Says in which format the result will be printed. If that is a script, a run that fails prints
+  /// a script that fails too, because a pipe into the shell hides the status of the tool.
+  void expect(Format format) { is_script_ = format == Format::Shell; }
+  /// Puts that script in the place of the output, if the run has ended with `status` and needs it.
+  void fail_script(std::string_view program, int status);
   /// What is still buffered, taken out.
   std::string take() { return std::exchange(buffer_, {}); }
   /// errno of the first write to standard output that failed, other than on a closed pipe; 0: none.
@@ -65,6 +72,8 @@ class Streams {
   bool keeps_colour_ = false;
   bool is_held_ = false;
   bool is_closed_ = false;
+  bool is_script_ = false;
+  bool has_printed_ = false;
   int output_error_ = 0;
   std::optional<std::string> file_;
   Readers file_readers_ = Readers::Owner;

@@ -241,11 +241,7 @@ void add_output_options(CLI::App& app, PlannerBindings& bindings, bool makes_pla
   app.add_flag_callback(
       "--json", [&bindings] { bindings.set_format(Format::Json); }, "The same as -o json");
   app.add_option_function<std::string>(
-         "--fail-on",
-         [&bindings](const std::string& word) {
-           bindings.apply({"fail-on", word});
-           bindings.options.has_fail_on = word != "never";
-         },
+         "--fail-on", [&bindings](const std::string& word) { bindings.apply({"fail-on", word}); },
          makes_plan
              ? "Exit with 3 if a plan is blocked or not safe (danger, the default), if the change "
                "needs review or was not fully checked (unchecked), or never"
@@ -407,12 +403,17 @@ std::string completion_list(const CLI::App& app, const std::vector<std::string>&
   return fmt::format("{}\nchoices=plan,status,analyze,drain,roll 1 1\n", fmt::join(lines, "\n"));
 }
 
-bool asks_for_json(const std::vector<std::string>& words) {
+/// The format that the words ask for, even if they cannot be parsed.
+Format format_in_words(const std::vector<std::string>& words) {
   const std::string line = " " + join(words, " ") + " ";
-  return std::ranges::any_of(
-      std::array{" --json ", " -o json ", " -ojson ", " --output json ", " --output=json ",
-                 " --format json ", " --format=json "},
-      [&](const char* spelling) { return line.find(spelling) != std::string::npos; });
+  if (line.contains(" --json ")) return Format::Json;
+  for (const std::string_view format : cli::kFormatWords) {
+    for (const char* option :
+         {"-o ", "-o", "-o=", "--output ", "--output=", "--format ", "--format="}) {
+      if (line.contains(fmt::format(" {}{} ", option, format))) return cli::format_of(format);
+    }
+  }
+  return Format::Text;
 }
 
 /// kubectl splits the value of -f at commas. A file that has one in its name still wins.
@@ -517,9 +518,6 @@ std::string usage_problem(const Options& options) {
     return "drain needs --node NAME or --zone NAME";
   if (options.one_cluster_option.empty()) return "";
   if (options.all_namespaces) return options.one_cluster_option + " cannot be used with -A";
-  if (options.command == "analyze" && options.has_fail_on)
-    return options.one_cluster_option + " cannot be used with " +
-           (options.shows_progress ? "status" : "analyze") + " --fail-on";
   return "";
 }
 
@@ -555,7 +553,9 @@ std::optional<int> parse_options(const std::vector<std::string>& words, Options&
   for (std::string& word : reversed) {
     if (word.size() > 3 && word[0] == '-' && word[1] != '-' && word[2] == '=') word.erase(2, 1);
   }
-  options.is_json = asks_for_json(words);
+  const Format format = format_in_words(words);
+  options.is_json = format == Format::Json;
+  streams.expect(format);
   std::string problem;
   try {
     app.parse(reversed);

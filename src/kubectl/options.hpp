@@ -33,7 +33,6 @@ struct Options : repo::Request, operators::Settings {
   bool is_json = false;
   std::vector<std::string> connection_flags;  ///< for every kubectl call
   std::string one_cluster_option;  ///< a given option that cannot apply to several clusters
-  bool has_fail_on = false;        ///< a threshold is given, which makes a health report a table
   std::string operator_release;    ///< the last one of --operator-version
   Planners planners;
   std::string question;  ///< of a roll's script

@@ -142,10 +142,7 @@ class PluginRun {
       const std::string cause =
           rows_.empty() ? "neither revision has a cluster" : summary_of(options_, rows_.front());
       const int failed = cli::report_failure(streams_, kTool, {cause, {}}, false);
-      if (status != cli::kBlocked) return failed;
-      // A pipe into the shell would hide the status.
-      streams_.out("#!/bin/sh\nexit 3\n");
-      return status;
+      return status == cli::kBlocked ? status : failed;
     }
     warn_of_unwritten_files();
     return report_rows(options_, std::move(rows_), status, streams_);
@@ -176,7 +173,6 @@ class PluginRun {
     if (options_.all_namespaces || !options_.accepted.empty()) return true;
     if (contains(captures_.front().findings, plan::Severity::Danger, &plan::Warning::severity))
       return true;
-    if (options_.command == "analyze") return options_.has_fail_on;
     if (options_.compares() && prints_comment(options_)) return true;
     // Programs read the other formats, and expect the document of one plan.
     return options_.compares() && !options_.wants_one_cluster() &&

@@ -30,6 +30,8 @@ std::string plan_to_text(const plan::Plan& plan, const TextOptions& options = {}
 /// A shell script with `set -e`: a check of the expected state before each phase where the system
 /// can tell, reasons as comments. It stops before its first step unless may_start() holds.
 std::string plan_to_shell(const plan::Plan& plan, cli::FailOn fail_on = cli::FailOn::Danger);
+/// The script of a run that has no plan. It says so, and exits with `status`.
+std::string failure_to_shell(std::string_view tool, int status);
 std::string plan_to_markdown(const plan::Plan& plan);
 /// One self-contained file: no network, no external script.
 std::string plan_to_html(const plan::Plan& plan);

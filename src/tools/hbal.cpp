@@ -51,7 +51,7 @@ OrExit<void> present_cluster(ganeti::Snapshot& snapshot, const HbalSettings& set
   if (cluster.instances.empty() && !settings.tool.room) {
     output.say("Cluster is empty, exiting.\n");
     return std::unexpected(deliver_plan(
-                               snapshot, ganeti::whole_part(cluster), settings, false,
+                               snapshot, ganeti::whole_part(cluster), settings, {},
                                [&] { return empty_plan(settings); }, output)
                                .status);
   }
@@ -88,13 +88,24 @@ void warn_of_slow_script(const ganeti::Cluster& cluster, const Steps& steps,
           : "Steps without a transfer overlap even with --parallel=1, so lower --max-time."));
 }
 
+DeliveryOptions delivery_options(const ganeti::Cluster& cluster, const HbalSettings& settings) {
+  // Ganeti's htools-hbal.test demands status 0 if a greedy plan without -E leaves instances on a
+  // drained node.
+  const bool is_rebalance = settings.request.aims_at<ganeti::aim::Greedy>() &&
+                            !settings.has_other_aim() && !settings.request.options.evacuation &&
+                            !cluster.is_recovering;
+  return {.force = is_forced(cluster, settings),
+          .is_first_phase_only = settings.tool.first_job_group,
+          .exempt_block = is_rebalance ? "STAYS" : ""};
+}
+
 Exit deliver(const ganeti::Snapshot& snapshot, const ganeti::Part& part, const Steps& steps,
              const std::function<plan::Plan()>& describe, const HbalSettings& settings,
              Output& output) {
   warn_of_slow_script(snapshot.cluster, steps, settings, output);
   // find_plan has replayed the steps. Files such as --save-plan are written before the first job.
-  const Delivery planned = deliver_plan(snapshot, part, settings,
-                                        is_forced(snapshot.cluster, settings), describe, output);
+  const Delivery planned = deliver_plan(
+      snapshot, part, settings, delivery_options(snapshot.cluster, settings), describe, output);
   if (!settings.execute || !settings.source.luxi_socket || !planned.may_execute)
     return planned.status;
   // An empty plan is executed too: after a failed copy, nothing is left to move, but a mirror is
@@ -166,9 +177,7 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   snapshot->cluster.is_recovering |= settings.request.aims_at<ganeti::aim::Recovery>();
   // The rates cost a query, so a greedy plan gets them only if it is limited by time or shows it.
   const ganeti::Window& window = settings.request.limits.window;
-  const OutputSettings& how = settings.output;
-  const bool shows_times =
-      is_joined || !output.is_text() || how.report_file || how.plan_file || how.metrics_file;
+  const bool shows_times = is_joined || settings.output.shows_plan();
   if (shows_times || window.seconds || window.by_dependencies || settings.has_other_aim() ||
       !settings.request.aims_at<ganeti::aim::Greedy>())
     measure_copy_rates(*snapshot, settings);

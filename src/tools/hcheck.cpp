@@ -248,13 +248,8 @@ Exit run_loaded(const Snapshot& snapshot, const HcheckSettings& settings, Output
     answer_spare(*question, snapshot, settings, answer, output);
   }
 
-  // Ganeti's tests demand status 0 for this text of htools, whatever it reports.
-  const ganeti::cli::OutputSettings& how = settings.output;
-  const bool is_exempt = settings.tool.no_simulation && output.is_text() && !how.fail_on &&
-                         !settings.tool.doctor && losses.empty();
   const auto standing = ballast::cli::standing_of(health_of(snapshot, answer));
-  Exit status =
-      is_exempt ? ballast::cli::kDone : ballast::cli::exit_status(standing, {how.policy().fail_on});
+  Exit status = ballast::cli::exit_status(standing, {settings.output.policy().fail_on});
   if (asks_for_plan) {
     status = ballast::cli::worst_status(
         std::array{status, ganeti::cli::answer_tier(snapshot, settings, *question, output)});
@@ -284,10 +279,15 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
   if (const auto limited = ganeti::cli::apply_limits(*snapshot, settings.limits, output); !limited)
     return limited.error();
 
-  // As in htools, a problem has the status of an error, unless an option asks to tell them apart.
   const Exit status = run_loaded(*snapshot, settings, output);
-  const bool is_as_htools = !settings.output.fail_on && !settings.output.detailed_exit_code;
-  return is_as_htools && status == ballast::cli::kBlocked ? ballast::cli::kFailed : status;
+  const bool has_text_of_htools =
+      ganeti::cli::is_as_htools(settings) && !settings.tool.doctor && settings.tool.what_if.empty();
+  if (status != ballast::cli::kBlocked || !has_text_of_htools) return status;
+
+  // For an unhealthy cluster, Ganeti's htools-hcheck.test demands status 1, and its
+  // htools-balancing.test demands 0 with --no-simulation.
+  const bool is_exempt = settings.tool.no_simulation && !settings.output.machine_readable;
+  return is_exempt ? ballast::cli::kDone : ballast::cli::kFailed;
 }
 
 }  // namespace ballast::tools::hcheck

@@ -18,7 +18,6 @@
 #include "core/contains.hpp"
 #include "core/terminal_layout.hpp"
 #include "core/terminal_text.hpp"
-#include "core/wrap_width.hpp"
 #include "ganeti/driver/option_tables.hpp"
 #include "report/check_output.hpp"
 #include "report/text/summary.hpp"
@@ -260,8 +259,8 @@ class Run {
       // A plan of another release would otherwise gain or lose keys, and get another checksum.
       const cli::PlanOutput& output = given_.output;
       if (seal_holds_ && output.is_json() && !output.rate_mib && output.parallel == 0) {
-        const int status = cli::write_output(*text, output, "hplan", streams_);
-        return status == cli::kDone ? cli::status_of(read->plan, output) : status;
+        streams_.out(*text);
+        return cli::status_of(read->plan, output);
       }
       return print_plan(std::move(read->plan));
     }
@@ -289,7 +288,7 @@ class Run {
   }
 
   int print_plan(plan::Plan plan) {
-    return cli::print_plan(with_checksum_result(std::move(plan)), given_.output, "hplan", streams_);
+    return cli::print_plan(with_checksum_result(std::move(plan)), given_.output, streams_);
   }
 
   int against_snapshot(const std::string& command, const plan::Plan& plan) {
@@ -369,8 +368,8 @@ class Run {
     auto after = ganeti::cli::snapshot_after(plan, scene, given_.made);
     if (!after) return stand_in_the_way(plan, scene, std::move(after.error()));
     after->cluster.is_saved_in_full = true;
-    return cli::write_output(ganeti::write_text(after->cluster, after->state), given_.output,
-                             "hplan", streams_);
+    streams_.out(ganeti::write_text(after->cluster, after->state));
+    return cli::kDone;
   }
 
   int against_pool(const std::string& command, const plan::Plan& plan) {
@@ -425,8 +424,8 @@ class Run {
 
     if (level == report::Level::Unsafe) streams_.err(fitted("hplan: warning: " + verdict));
     warn(today.state->warnings, streams_);
-    return cli::write_output(operators::state_stream(today.state->files), given_.output, "hplan",
-                             streams_);
+    streams_.out(operators::state_stream(today.state->files));
+    return cli::kDone;
   }
 
   [[nodiscard]] bool has_snapshot() const {
@@ -440,8 +439,7 @@ class Run {
     const plan::Plan rest = with_checksum_result(std::move(remaining));
     found.seal_holds = seal_holds_;
     const report::Recheck recheck(plan, found, rest, progress);
-    const int status = cli::write_output(text_of(plan, recheck), given_.output, "hplan", streams_);
-    if (status != cli::kDone) return status;
+    streams_.out(text_of(plan, recheck));
 
     cli::Standing standing = cli::standing_of(rest);
     if (!found.holds() || recheck.has_new_danger() || recheck.holds_up_stage())
@@ -491,7 +489,8 @@ int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {
   const auto options = options_of(given);
   const cli::Opening opening = cli::open_command_line(usage(), options, invocation.words, streams);
   if (opening.status) return *opening.status;
-  if (given.output.file) set_wrap_width(-1);
+  streams.expect(given.output.format);
+  if (given.output.file) streams.write_to(*given.output.file);
   const auto& words = opening.arguments;
   if (words.empty())
     return wrong_usage(given, "missing command (show, check, resume, undo, after or diff)",

@@ -256,9 +256,7 @@ class Differ {
     // A file sends no mail, and would otherwise keep the differences of an earlier run.
     if (quiet_if_nothing && diff.is_empty() && !wish_.file) return cli::kDone;
 
-    const int status =
-        cli::write_output(text_of(diff, first->plan, second->plan), wish_, "hplan", streams_);
-    if (status != cli::kDone) return status;
+    streams_.out(text_of(diff, first->plan, second->plan));
     return cli::exit_status({.has_work = !diff.is_empty()}, cli::policy_of(wish_));
   }
 

@@ -136,7 +136,6 @@ std::string hint_of(RebootFailure failure, const std::string& stuck) {
 int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& streams) {
   auto run = ganeti::cli::start_tool(frame(), ganeti::cli::hroller_table, invocation, streams);
   if (!run) return run.error();
-  ganeti::cli::exempt_listing(run->settings);
   const HrollerSettings& settings = run->settings;
   Output& output = run->output;
   auto read = ganeti::cli::load_snapshot(settings, output);
@@ -180,8 +179,9 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
     output.note(ganeti::cli::staying_warnings(cluster, plan, settings.tool.one_step_only));
   const Part part =
       group->is_none() ? whole_part(cluster) : part_of(cluster, snapshot.state, *group);
+  // Ganeti's htools-hroller.test demands status 0 although instances cannot leave their node.
   return ganeti::cli::deliver_plan(
-             snapshot, part, settings, true,
+             snapshot, part, settings, {.force = true, .exempt_block = "STAYS"},
              [&] {
                auto made = reboot_plan(cluster, snapshot.state, part, plan, options,
                                        settings.tool.one_step_only);

@@ -23,7 +23,6 @@ namespace {
 using namespace ganeti;
 using ganeti::cli::Frame;
 using ganeti::cli::HsqueezeSettings;
-using ganeti::cli::OrExit;
 using ganeti::cli::Output;
 
 const Frame& frame() {
@@ -62,12 +61,6 @@ void say_before_death(const Cluster& cluster, const SqueezePlan& plan,
     output.say(ganeti::cli::squeeze_nodes(cluster, plan, !settings.output.no_headers));
 }
 
-OrExit<void> give_commands(const SqueezePlan& plan, const HsqueezeSettings& settings,
-                           Output& output) {
-  if (!settings.output.commands_file) return {};
-  return ganeti::cli::give_squeeze_commands(plan, *settings.output.commands_file, output);
-}
-
 std::string_view saved_when(const SqueezePlan& plan) {
   if (plan.is_idle()) return "after hsqueeze doing nothing";
   return plan.to_power_off.empty() ? "after hsqueeze expansion" : "after hsqueeze run";
@@ -78,7 +71,6 @@ std::string_view saved_when(const SqueezePlan& plan) {
 int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& streams) {
   auto run = ganeti::cli::start_tool(frame(), ganeti::cli::hsqueeze_table, invocation, streams);
   if (!run) return run.error();
-  ganeti::cli::exempt_listing(run->settings);
   const HsqueezeSettings& settings = run->settings;
   Output& output = run->output;
   auto read = ganeti::cli::load_snapshot(settings, output);
@@ -107,8 +99,12 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
                                    holds.error().message));
   }
   say_plan(snapshot.cluster, plan, settings, output);
-  if (const auto given = give_commands(plan, settings, output); !given) return given.error();
+  const auto say_commands = [&](const ganeti::cli::Delivery& delivery) {
+    if (settings.output.prints_commands())
+      output.say(ganeti::cli::squeeze_commands(plan, delivery));
+  };
   if (settings.execute && !executes && !plan.is_idle()) {
+    say_commands({});
     return output.with_hint(
         output.fail_with("hsqueeze: Execution of commands possible only on LUXI"),
         "-X needs -L on the master node. -C prints the commands instead.");
@@ -119,8 +115,9 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
                                                  saved_when(plan), output);
     if (!saved) return saved.error();
   }
+  // Ganeti's htools-hsqueeze.test demands status 0 although all standby nodes are not enough.
   const ganeti::cli::Delivery planned = ganeti::cli::deliver_plan(
-      snapshot, whole_part(snapshot.cluster), settings, false,
+      snapshot, whole_part(snapshot.cluster), settings, {.exempt_block = "NOT_ENOUGH_CAPACITY"},
       [&] {
         auto made = squeeze_plan(snapshot.cluster, snapshot.state, plan);
         made.options = shaping_options(settings);
@@ -128,6 +125,7 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
         return made;
       },
       output);
+  say_commands(planned);
   if (!executes || !planned.may_execute) return planned.status;
   const int executed = ganeti::cli::execute_squeeze(snapshot, plan.to_power_on, plan.steps,
                                                     plan.to_power_off, settings, output);

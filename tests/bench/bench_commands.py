@@ -46,7 +46,7 @@ def main():
             with tempfile.NamedTemporaryFile(suffix=".data") as file:
                 subprocess.run([sys.executable, os.path.join(HERE, "make_cluster.py"), str(nodes), str(10 * nodes), *shape.split()],
                                stdout=file, check=True)
-                run = measured.least([os.path.join(args.bin, tool), "-t", file.name, *options], args.limit, (0, 1) if tool == "hcheck" else (0,))
+                run = measured.least([os.path.join(args.bin, tool), "-t", file.name, *options], args.limit, (0, 1, 3) if tool == "hcheck" else (0,))
             cells += [f"{run.cpu:.2f}", f"{run.mib:.0f}"] if run else [f"not finished in {args.limit}", "-"]
         print(f"| `{command}` | " + " | ".join(cells) + " |", flush=True)
 

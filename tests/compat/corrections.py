@@ -13,6 +13,7 @@ UPGRADED = {
 }
 
 CORRECTED = {
+    "current: hcheck * --json: lost: exit status 1": "An unhealthy cluster gives status 3, as it does with the default of --fail-on spelled out.",
     "current: hail -t office.data new-instance.json: lost: output of 1 lines, *": "The text of FailN1 now ends with the instance that has no place.",
     **{f"*-a4a716e5: {line}": "That release passed a roll during a pending restart of all pods, which its own status called unhealthy."
        for line in ("hplan check --current stored/saved-pool stored/pool.json --json: lost: exit status 0",

@@ -69,7 +69,7 @@ class Tiers(unittest.TestCase):
         start, end = (snapshot(db=("ab", (300, "ssd"), (50, group))) for group in ("hdd", "ssd"))
         self.check(start, "db:drbd8/ssd", end, 100)
         too_large = snapshot(db=("ab", (300, "ssd"), (100, "hdd")))
-        self.assertEqual(codes(harness.plan("hcheck", "-t", "-", "--what-if", "tier=db:ssd", input=too_large, status=1), "blocked"), {"NO_ROOM"})
+        self.assertEqual(codes(harness.plan("hcheck", "-t", "-", "--what-if", "tier=db:ssd", input=too_large, status=3), "blocked"), {"NO_ROOM"})
 
     def test_a_plan_is_stale_once_another_disk_has_moved(self):
         start, now = (snapshot(db=("ab", (10, group), (50, "hdd"))) for group in ("ssd", "hdd"))
@@ -132,7 +132,7 @@ class Drains(unittest.TestCase):
 
     def test_a_node_with_a_plain_instance_can_leave_on_request(self):
         text = snapshot(**{f"vm{node}": (node, (10, "hdd")) for node in "abc"})
-        harness.run("hcheck", "-t", "-", "--what-if", "leave=1", input=text, status=1)
+        harness.run("hcheck", "-t", "-", "--what-if", "leave=1", input=text, status=3)
         harness.run("hcheck", "-t", "-", "--what-if", "leave=1", "--move-non-redundant", input=text)
 
 

@@ -124,7 +124,7 @@ def make(seed):
 
 def doctor(folder, binary, path):
     done = subprocess.run([binary / "hcheck", "-t", path, "-q", "--doctor", "--json"], cwd=folder, capture_output=True, text=True, check=False)
-    if done.returncode not in (0, 1):
+    if done.returncode not in (0, 3):
         raise AssertionError(f"hcheck ends with {done.returncode}: {done.stderr}")
     return json.loads(done.stdout).get("findings", [])
 

@@ -8,6 +8,7 @@ import argparse
 import json
 import pathlib
 import random
+import re
 import subprocess
 import sys
 import unittest
@@ -91,6 +92,45 @@ class GoAhead(MasterTest):
         self.assertTrue(self.run_tool("hbal", "-O", "oak", "--format=shell", master=master).stdout.endswith("\nexit 3\n"))
         self.assertEqual((self.status("hbal", "-O", "oak", "-X", master=master), staying(master, "oak")), (3, ["archive"]))
 
+    def test_a_drain_without_evac_mode_is_unfinished_too(self):
+        for words in ([], ["-O", "oak"], ["-O", "oak", "--minimize=cost"]):
+            master = partial_drain()
+            master.nodes["oak"]["drained"] = not words
+            self.assertEqual(self.status("hbal", *words, "--summary", master=master), 3, words)
+            self.assertEqual(self.status("hbal", *words, "-X", master=master), 3, words)
+
+    def test_a_further_offline_node_does_not_end_a_resumed_drain(self):
+        self.succeed("hbal", "-t", OFFICE, "-O", "hv03", "-E", "--save-plan=plan.json", "--fail-on=never")
+        resume = ["hplan", "resume", "plan.json", "-t", OFFICE, "--json", "-O", "hv08"]
+        added, both = self.run_tool(*resume), self.run_tool(*resume, "-O", "hv03")
+        self.assertEqual((added.returncode, added.stdout), (3, both.stdout))
+
+    def test_room_that_hail_rejects_is_blocked(self):
+        done = self.run_tool("hbal", "-t", OFFICE, "--make-room=memory=14g,disk=20g", "--json")
+        self.assertEqual((done.returncode, [block["code"] for block in json.loads(done.stdout)["blocked"]]), (3, ["ROOM_REJECTED"]))
+
+    def test_printed_commands_power_no_node_off_after_a_failure(self):
+        master = FakeMaster({name: {"xenvg": 400000} for name in ("ash", "elm", "oak", "fir")})
+        for name in master.nodes:
+            master.add(f"{name}-vm", "rbd", [name], [(1024, "xenvg")], 512)
+        commands = self.succeed("hsqueeze", "-C", "--target-resources=0", master=master).stdout
+        for status in (0, 1):
+            stand_ins = f"shopt -s expand_aliases; alias gnt-instance='exit_with {status}' gnt-node=echo socat=: test=:; exit_with() {{ return $1; }}\n"
+            done = subprocess.run(["/bin/bash"], input=stand_ins + commands, capture_output=True, text=True, check=False, env={"PATH": str(self.work)})
+            self.assertEqual((done.returncode, "power -f off" in done.stdout), (status, status == 0), commands)
+
+    def test_a_script_follows_the_stop_file_and_the_first_job_group(self):
+        plan = json.loads(self.succeed("hbal", "-t", OFFICE, "--json").stdout)
+        self.succeed("hbal", "-t", OFFICE, "--first-job-group", "-Cfirst.sh")
+        script = (self.work / "first.sh").read_text()
+        self.assertIn(f"\nsteps={sum(step['phase'] == 1 for step in plan['steps'])}\n", script)
+
+        (self.work / "stop").touch()
+        passing_checks = re.sub(r"(?m)^require .*$", "", script)
+        done = subprocess.run(["sh"], input=passing_checks, capture_output=True, text=True, check=False,
+                              env=harness.environment({"BALLAST_STOP_FILE": str(self.work / "stop")}))
+        self.assertEqual((done.returncode, done.stdout), (3, ""), done.stderr)
+
     def test_the_stop_file_leaves_the_task_unfinished(self):
         master = partial_drain()
         del master.instances["archive"]
@@ -112,8 +152,8 @@ class GoAhead(MasterTest):
 
     def test_only_the_text_of_htools_hides_an_unhealthy_cluster(self):
         words = ["hcheck", "-t", OFFICE, "--no-simulation"]
-        options = [[], ["--summary"], ["--json"], ["--fail-on=danger"], ["--json", "--fail-on=never"]]
-        self.assertEqual([self.status(*words, *more) for more in options], [0, 1, 1, 3, 0])
+        options = [[], ["--summary"], ["--json"], ["--fail-on=danger"], ["--json", "--fail-on=never"], ["--machine-readable"]]
+        self.assertEqual([self.status(*words, *more) for more in options], [0, 3, 3, 3, 0, 1])
 
     def test_an_edited_plan_does_not_pass(self):
         text = self.succeed("hbal", "-t", OFFICE, "--json").stdout

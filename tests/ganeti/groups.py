@@ -104,7 +104,7 @@ class Groups(SiteTest):
             shown = self.succeed("hbal", *words, f"--format={name}", master=master).stdout
             self.assertTrue("a-db1" in shown and "c-db2" in shown, name)
         self.succeed("hbal", *words, "-Ccommands.sh", "-S", "state", master=master)
-        self.assertEqual(set(re.findall(r"(?m)gnt-instance .* (\S+)$", (self.work / "commands.sh").read_text())), {name for name, _ in moves(plan)})
+        self.assertEqual((self.work / "commands.sh").read_text(), self.succeed("hbal", *words, "--format=shell", master=master).stdout)
         self.assertEqual(self.plan(None, "-t", "state.balanced", *words)["steps"], [])
         self.assertEqual(len(self.plan(master, *words, "-l4", status=3)["steps"]), 4)
 

@@ -125,7 +125,7 @@ class FailureSimulation(SiteTest):
             put(site, instance("second", template, memory_gib=40), "a1")
             for site.nodes[2].state, failing in (("online", 0), ("drained", 2)):
                 self.assertEqual(self.allocate(site, instance("new", template), group_name="a")["success"], not failing)
-                keys = self.run_tool("hcheck", "-t", "site.data", "--machine-readable", "--no-simulation").stdout
+                keys = self.run_tool("hcheck", "-t", "site.data", "--machine-readable", "--no-simulation", "--fail-on=never").stdout
                 self.assertIn(f"HCHECK_INIT_CLUSTER_GN1_FAIL={failing}\n", keys)
 
     def test_the_policy_still_applies_to_a_new_instance(self):
@@ -217,7 +217,7 @@ class Firmware(SiteTest):
         return site
 
     def policy_findings(self, *source):
-        report = json.loads(self.run_tool("hcheck", *source, "--doctor", "--json", status=(0, 1)).stdout)
+        report = json.loads(self.run_tool("hcheck", *source, "--doctor", "--json", status=(0, 3)).stdout)
         return [finding for finding in report["findings"] if finding["code"] == "instance-against-policy"]
 
     def test_the_instance_changes_its_group(self):

@@ -93,7 +93,7 @@ class Health(unittest.TestCase):
 
     def test_summary_names_each_problem_once(self):
         text = cluster("abcd", [("web", 10, "ab"), ("db", 10, "bc"), ("mail", 1, "cd")], offline="d")
-        lines = harness.run("hcheck", "-t", "-", "--summary", input=text, status=1, env={"COLUMNS": "200"}).stdout.splitlines()
+        lines = harness.run("hcheck", "-t", "-", "--summary", input=text, status=3, env={"COLUMNS": "200"}).stdout.splitlines()
         self.assertEqual(len(lines), 3, lines)
         self.assertRegex(lines[1], r"^error: b needs 10240 MiB .* if a fails.*: web \[node-not-n1-happy\]$")
         self.assertRegex(lines[2], r"^warning: d is offline .*: mail; .*\[secondary-on-offline-node\]$")

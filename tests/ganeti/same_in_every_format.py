@@ -144,7 +144,7 @@ class SameInEveryFormat(unittest.TestCase):
             printed = re.findall(r": (\d+)\n", text.partition("Cluster statistics initially")[2])[:len(HEALTH_KEYS)]
             self.assertEqual(list(map(int, printed)), [summary["initial"][name] for name in HEALTH_KEYS.values()])
             statuses = {harness.run("hcheck", source[0], "-", *command[3:], *words, input=files[source[1]], status=None).returncode for words in REPORTS}
-            self.assertEqual(statuses, {0 if summary["is_healthy"] else 1})
+            self.assertEqual(statuses, {0} if summary["is_healthy"] else {1, 3})
         self.each(check)
 
     def test_hinfo(self):

@@ -95,25 +95,25 @@ class Nightly(Task):
         return done.stdout + done.stderr
 
     def test_a_share_just_above_the_limit_does_not_look_equal_to_it(self):
-        done = run("hcheck", "-t", "-", "--summary", "--min-disk=0.15", input=snapshot([("db", 854, "a", "b")]), status=1)
+        done = run("hcheck", "-t", "-", "--summary", "--min-disk=0.15", input=snapshot([("db", 854, "a", "b")]), status=3)
         self.assertIn("over 85 % full on a (--min-disk allows 85 %)", done.stdout)
 
     def test_min_disk_is_reported(self):
         self.assertEqual(self.check("--doctor", "--summary", "--min-disk=0.05"), "")
         for words in (["--doctor", "--summary"], ["--doctor", "-q"], ["--summary"], []):
-            self.assertIn("90 % full on a", self.check(*words, "--min-disk=0.15", status=1))
-        self.assertNotIn("No problems", self.check("--doctor", "--summary", "--min-disk=0.15", status=1))
+            self.assertIn("90 % full on a", self.check(*words, "--min-disk=0.15", status=3 if words else 1))
+        self.assertNotIn("No problems", self.check("--doctor", "--summary", "--min-disk=0.15", status=3))
 
     def test_summary_has_the_advice(self):
         office = ["hcheck", "-t", harness.ROOT / "data/ganeti/office.data", "--doctor"]
         advice = "    -> move the secondary of one of them (gnt-instance replace-disks -n), or a primary away from hv01\n"
-        summary = run(*office, "--summary", status=1).stdout
+        summary = run(*office, "--summary", status=3).stdout
         self.assertIn(advice, summary)
         self.assertLess(summary.rindex("error: "), summary.index("note: "))
-        self.assertNotIn("->", run(*office, "--format=brief", status=1).stdout)
+        self.assertNotIn("->", run(*office, "--format=brief", status=3).stdout)
 
     def test_summary_names_the_nodes_that_must_not_fail(self):
-        done = run("hcheck", "-t", harness.ROOT / "data/ganeti/office.data", "--what-if=each", "--summary", status=1)
+        done = run("hcheck", "-t", harness.ROOT / "data/ganeti/office.data", "--what-if=each", "--summary", status=3)
         self.assertIn("but not hv01, hv02, hv05, hv06, hv07.", done.stdout)
 
     def test_min_disk_is_repaired(self):

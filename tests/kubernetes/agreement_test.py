@@ -282,13 +282,14 @@ class Plugin(Questions):
 
 
 class Defaults(Questions):
-    def test_only_an_unattended_report_doubts_old_inputs(self):
+    def test_old_inputs_need_attention_but_keep_their_verdict(self):
         self.assertEqual(self.verdict("hfdb", "status", ORDERS), "healthy")
-        self.assertNotEqual(self.verdict("hfdb", "status", ORDERS, "--metrics=out.prom"), "healthy")
+        self.assertEqual(self.verdict("hfdb", "status", ORDERS, "--metrics=out.prom"), "healthy")
+        self.assertRegex((self.directory / "out.prom").read_text(), r"(?m)^ballast_cluster_needs_attention.* 1$")
 
     def test_a_deletion_fails_although_it_has_no_script(self):
         words = [*self.comparison(self.serve("htidb"), []), "-n", "db"]
-        self.assertEqual(self.ask(*words, "--format=shell", status=3).stdout, "#!/bin/sh\nexit 3\n")
+        self.assertRegex(self.ask(*words, "--format=shell", status=3).stdout, "^#!/bin/sh\necho .*\nexit 3\n$")
 
     def test_a_usage_error_is_an_error(self):
         self.serve("htidb")

@@ -32,8 +32,8 @@ class Live(Sources):
             self.add(number, "-n", node)
         (self.work / "rules.yaml").write_text(RULES)
 
-    def execute(self, path):
-        self.cluster.inside(["node1/cmd", "bash", "-e", str(path)], cwd=self.cluster.folder)
+    def execute(self, path, status=0):
+        self.cluster.inside(["node1/cmd", "bash", "-c", f'bash -e "$0"; [ $? = {status} ]', str(path)], cwd=self.cluster.folder)
 
     def repair(self):
         commands = self.work / "repair.sh"
@@ -56,7 +56,7 @@ class Live(Sources):
         self.check(stays == ["instance1"], f"the drain says what stays: {stays}", json.dumps(plan["blocked"]))
         done = self.ours("hbal", *source, f"-C{commands}")
         self.check(done.returncode == 3, "hbal -O node1 -E exits with 3, because an instance stays", done.stdout + done.stderr)
-        self.execute(commands)
+        self.execute(commands, status=3)
         left = sorted(name for name, node in self.places().items() if node == "node1")
         self.check(left == ["instance1"], f"and only that is left on node1: {left}")
 

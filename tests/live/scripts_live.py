@@ -89,7 +89,7 @@ class Live:
 
     def tool(self, name, *words):
         done = call(self.cluster.command(self.tools / name, *words), cwd=self.work)
-        if done.returncode not in (0, 1) or not done.stdout:
+        if done.returncode not in (0, 3) or not done.stdout:
             raise RuntimeError(f"{name} {words}: {done.stderr}")
         return done.stdout
 

@@ -29,7 +29,8 @@ def run(system, files, *words, status=0, age_s=0):
             path.write_text(json.dumps(document))
             os.utime(path, (time.time() - age_s,) * 2)
         options = [f"--{name.split('-')[0]}={name}" for name in files]
-        return harness.run("hfdb" if system == "fdb" else "htidb", *words, *options, cwd=directory, status=status).stdout
+        done = harness.run("hfdb" if system == "fdb" else "htidb", *words, *options, cwd=directory, status=status)
+        return done.stdout if "--json" in words else done.stdout + done.stderr
 
 
 def plan(system, files, edit):
@@ -115,7 +116,7 @@ class Age(unittest.TestCase):
             fresh, old = inputs(system, time=now), inputs(system, time=now - DAY)
             self.assertEqual(run(system, fresh, health, "--quiet-if-nothing"), "")
             self.assertIn("check the job", run(system, old, health, "--quiet-if-nothing"))
-            self.assertNotIn("check the job", run(system, old, health))
+            self.assertIn("check the job", run(system, old, health, "--fail-on=unchecked"))
             undated = {name: fresh[name] for name in ("current", "kube")}
             self.assertNotIn("check the job", run(system, undated, health, "--quiet-if-nothing"))
             self.assertIn("check the job", run(system, undated, health, "--quiet-if-nothing", age_s=DAY))

@@ -130,7 +130,7 @@ class Summaries(WithScratch):
 
     def test_the_doctor_reports_a_failed_takeover_once(self):
         for words in ((), ("--summary",)):
-            done = harness.run("hcheck", "-t", harness.ROOT / "data/ganeti/office.data", "--doctor", *words, status=1)
+            done = harness.run("hcheck", "-t", harness.ROOT / "data/ganeti/office.data", "--doctor", *words, status=3)
             self.assertEqual(1, done.stdout.count("if hv01 fails"), done.stdout)
 
     def test_the_commands_of_a_drain_are_in_order(self):

@@ -55,9 +55,9 @@ OptionTable hail_table(HailSettings& s) {
 OptionTable hail_file_table(PlanWish& wish) {
   return {
       {"plan", "hail", common(kOutputHeading), InPlan::No,
-       any_text(wish.file, "FILE", "file"), "save the moves of the response as a JSON plan in FILE"},
+       any_text(wish.file, "FILE", "file").as_output(), "save the moves of the response as a JSON plan in FILE"},
       {"save-explanation", "hail", kOutputHeading, InPlan::No,
-       any_text(wish.explanation_file, "FILE", "file"), "save the result of --explain as JSON in FILE"},
+       any_text(wish.explanation_file, "FILE", "file").as_output(), "save the result of --explain as JSON in FILE"},
   };
 }
 // clang-format on

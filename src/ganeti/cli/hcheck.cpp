@@ -14,6 +14,7 @@
 #include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
 #include "ganeti/allocate/what_if.hpp"
+#include "ganeti/driver/delivery.hpp"
 #include "ganeti/driver/load.hpp"
 #include "ganeti/driver/option_tables.hpp"
 #include "ganeti/driver/tables.hpp"
@@ -80,7 +81,7 @@ OrExit<void> HealthRun::report(Output& output) {
   // when it is silent.
   const bool is_asked = settings_.tool.doctor || settings_.output.metrics_file.has_value() ||
                         settings_.output.wants_page();
-  if (is_silent() && no_simulation && !is_asked && !settings_.output.fail_on) return {};
+  if (is_silent() && no_simulation && !is_asked && is_as_htools(settings_)) return {};
   if (auto said = say_initial(output); !said) return said;
   if (is_silent() && !is_asked) return {};
   if (needs_rebalancing_ && !no_simulation)

@@ -9,7 +9,6 @@
 
 #include "core/collect.hpp"
 #include "core/contains.hpp"
-#include "core/file.hpp"
 #include "core/find.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
@@ -212,22 +211,15 @@ std::string squeeze_nodes(const Cluster& cluster, const SqueezePlan& plan, bool 
   return text;
 }
 
-OrExit<void> give_squeeze_commands(const SqueezePlan& plan, const std::string& file,
-                                   Output& output) {
-  const bool is_nothing = plan.is_idle();
-  const std::vector<std::string> lines =
-      is_nothing ? std::vector<std::string>{"echo Nothing to do"} : all_lines(plan);
-  if (file.empty() || file == "-") {
-    output.say("\nCommands to run:\n" + commands_for_people(lines));
-    return {};
-  }
-  std::string script = commands_script(lines);
-  if (is_nothing) script.pop_back();  // the reference ends this one file without a newline
-  if (const auto written = write_file_raw(file, script); !written) {
-    return std::unexpected(output.fail_on_file(file, written.error()));
-  }
-  output.say(fmt::format("The commands have been written to file '{}'\n", file));
-  return {};
+std::string squeeze_commands(const SqueezePlan& plan, const Delivery& delivery) {
+  std::vector<std::string> lines =
+      plan.is_idle() ? std::vector<std::string>{"echo Nothing to do"} : all_lines(plan);
+  // Otherwise, a shell would power a node off after a failed migration.
+  if (!plan.is_idle()) lines.insert(lines.begin(), "set -e");
+  if (delivery.status != ballast::cli::kDone && delivery.status != ballast::cli::kHasChanges)
+    lines.insert(delivery.may_execute ? lines.end() : lines.begin(),
+                 fmt::format("exit {}", delivery.status));
+  return "\nCommands to run:\n" + commands_for_people(lines);
 }
 
 namespace {

@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "ganeti/driver/delivery.hpp"
 #include "ganeti/driver/options.hpp"
 #include "ganeti/driver/output.hpp"
 #include "ganeti/maintenance/reboot.hpp"
@@ -64,9 +65,8 @@ std::string squeeze_candidates(const Cluster& cluster, const SqueezePlan& plan);
 /// A heading and one full name a line; both lists if some groups grow and others shrink.
 std::string squeeze_nodes(const Cluster& cluster, const SqueezePlan& plan, bool with_heading);
 
-/// To standard output ("" or "-") or into a shell script.
-OrExit<void> give_squeeze_commands(const SqueezePlan& plan, const std::string& file,
-                                   Output& output);
+/// What -C prints. A shell that runs it stops at the first failure, and fails if the plan did.
+std::string squeeze_commands(const SqueezePlan& plan, const Delivery& delivery);
 
 /// Which instances keep their nodes from being emptied, and what stands against each other node.
 std::string stuck_text(const Cluster& cluster, const State& state, const RebootPlan& plan);

@@ -533,10 +533,8 @@ Settings with_recorded_options(const plan::Plan& plan, Settings settings, Output
 void apply_recorded_names(const plan::Plan& plan, Snapshot& snapshot, LimitSettings& limits,
                           Output& output) {
   Cluster& cluster = snapshot.cluster;
-  if (limits.offline_nodes.empty()) {
-    for (const std::size_t node : still_there(plan, "offline", cluster.nodes, output))
-      limits.offline_nodes.push_back(cluster.nodes[node].name);
-  }
+  for (const std::size_t node : still_there(plan, "offline", cluster.nodes, output))
+    limits.offline_nodes.push_back(cluster.nodes[node].name);
   if (plan.options.find("select-instances") != nullptr) {
     const auto selected = still_there(plan, "select-instances", cluster.instances, output);
     for (std::size_t i = 0; i < cluster.instances.size(); ++i) {

@@ -14,6 +14,7 @@
 #include "ganeti/planning/tier_step.hpp"
 #include "ganeti/score/metrics.hpp"
 #include "plan/effects.hpp"
+#include "plan/ganeti_drain.hpp"
 #include "plan/replay.hpp"
 #include "plan/select.hpp"
 #include "report/number_runs.hpp"
@@ -43,12 +44,22 @@ bool is_resolved(const plan::Blocked& blocked, const Cluster& cluster, const Sta
   return !index || !blocks_drain(cluster, end, InstanceId(*index), drain);
 }
 
+plan::Blocked unplanned_stay(const Instance& instance) {
+  plan::Blocked blocked;
+  blocked.code = "STAYS";
+  blocked.subject = {"instance", instance.name, ""};
+  blocked.text = "uses an offline or drained node, and no remaining step moves it";
+  blocked.remedies.push_back({"make a new plan", {}, {}});
+  return blocked;
+}
+
 /// Everything in a plan that depends on where it begins. Problems carry the new plan's numbers.
 std::vector<plan::StepProblem> complete(plan::Plan& plan, const PlanScene& scene,
                                         const Start& start, bool force) {
   PlanState state(start.cluster, start.state, scene.part.nodes, force, plan);
   plan::ReplayReport report = plan::replay(plan, state);
   if (!report.problems.empty()) return report.problems;
+  const bool is_drain = plan::is_ganeti_drain(plan);
   plan.tool = "hplan";
   plan.tool_version = kVersion;
   plan.fingerprint = scene.fingerprint;
@@ -58,6 +69,13 @@ std::vector<plan::StepProblem> complete(plan::Plan& plan, const PlanScene& scene
   std::erase_if(plan.blocked, [&](const plan::Blocked& blocked) {
     return is_resolved(blocked, state.cluster(), state.state(), drain);
   });
+  const std::vector<InstanceId> staying = filtered(scene.part.instances, [&](InstanceId id) {
+    return blocks_drain(state.cluster(), state.state(), id, drain);
+  });
+  if (is_drain && plan.blocked.empty()) {
+    plan.blocked =
+        mapped(staying, [&](InstanceId id) { return unplanned_stay(state.cluster()[id]); });
+  }
   plan.result = plan::outcome_of(plan);
   std::erase_if(plan.warnings, [](const plan::Warning& old) {
     return old.code == "LEFT_ON_OFFLINE" || old.code == "LONG_OUTAGE" || old.code == "STAYS_DOWN" ||
@@ -65,10 +83,7 @@ std::vector<plan::StepProblem> complete(plan::Plan& plan, const PlanScene& scene
   });
   if (const auto down = still_down_warning(state.cluster(), state.state(), scene.part))
     plan.warnings.insert(plan.warnings.begin(), *down);
-  const bool is_blocked = std::ranges::any_of(scene.part.instances, [&](InstanceId id) {
-    return blocks_drain(state.cluster(), state.state(), id, drain);
-  });
-  if (is_blocked && plan.blocked.empty())
+  if (!staying.empty() && plan.blocked.empty())
     warn_of_staying(state.cluster(), state.state(), scene.part, plan);
   if (is_short_outage(drain))
     warn_of_missing_mirrors(state.cluster(), state.state(), scene.part, plan);
@@ -450,8 +465,7 @@ PlanOrProblems remaining_plan(const plan::Plan& plan, const PlanScene& scene, in
   if (plan.fingerprint != scene.fingerprint) withdraw_room(rest.plan);
   const std::vector<int> unconfirmed = unconfirmed_copies(plan, scene, progress.is_done);
   warn_of_unconfirmed(plan, scene, unconfirmed, rest.plan);
-  const bool is_drain =
-      plan.options.find("evac-mode") != nullptr && !contains(plan.notes, "UNDO", &CodedText::code);
+  const bool is_drain = plan::is_ganeti_drain(plan);
   block_on_left_out(plan, left_out, scene.snapshot, is_drain, rest.plan);
   set_headline(is_drain ? "Resume the saved drain: run" : "Resume the saved plan: run", plan,
                rest.plan);

@@ -307,7 +307,7 @@ Exit answer_tier(const Snapshot& snapshot, const HcheckSettings& settings,
       output.say(fitted("Warning: " + warning.text + "\n"));
   }
   return deliver_plan(
-             snapshot, whole_part(snapshot.cluster), settings, false,
+             snapshot, whole_part(snapshot.cluster), settings, {},
              [&] { return described(snapshot, settings, *wish, moves); }, output)
       .status;
 }

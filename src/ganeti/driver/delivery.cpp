@@ -21,6 +21,7 @@
 #include "ganeti/planning/move_costs.hpp"
 #include "ganeti/planning/replay.hpp"
 #include "plan/estimate.hpp"
+#include "plan/select.hpp"
 #include "report/formats.hpp"
 #include "report/text/summary.hpp"
 #include "report/text/text.hpp"
@@ -149,57 +150,101 @@ OrExit<void> write_files(const plan::Plan& plan, const OutputSettings& how, Outp
   return write_metrics(std::move(metrics), *how.metrics_file, output);
 }
 
+std::string script_of(plan::Plan plan, const DeliveryOptions& options, const OutputSettings& how) {
+  if (options.is_first_phase_only) {
+    // As with -X, the instances that a rule keeps together all move.
+    std::vector<bool> is_kept;
+    bool continues = false;
+    for (const plan::Step& step : plan.steps) {
+      is_kept.push_back(step.phase == 1 || continues);
+      const Value* joined = step.system.find("joined");
+      continues = is_kept.back() && joined != nullptr && report::number_in(*joined) > 1;
+    }
+    plan::keep_steps(plan, is_kept);
+  }
+  return report::plan_to_shell(plan, how.policy().fail_on);
+}
+
+OrExit<void> write_script(const std::string& script, const std::string& file, Output& output) {
+  if (const auto written = write_file_raw(file, script); !written)
+    return std::unexpected(output.fail_on_file(file, written.error()));
+  output.say(fmt::format("The commands have been written to file '{}'\n", file));
+  return {};
+}
+
+/// The text of htools has no verdict.
+void note_verdict(const plan::Plan& plan, const report::Review& review, bool is_rejected,
+                  Output& output) {
+  // Ganeti's htools-balancing.test demands an empty standard error if hbal finds no move for a
+  // cluster that fails N+1. Its text already reports that failure.
+  const bool is_exempt = plan.tool == "hbal" && plan.steps.empty() && !is_rejected &&
+                         review.level == report::Level::ExistingProblem &&
+                         contains(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code);
+  if (review.level <= report::Level::Safe || is_exempt) return;
+  output.note(
+      fmt::format("{}: {}\n", output.role(), report::lone_verdict(plan, review).assessment));
+}
+
+bool has_only_exempt_blocks(const plan::Plan& plan, const report::Review& review,
+                            std::string_view code) {
+  const auto is_exempt = [&](const plan::Blocked& blocked) { return blocked.code == code; };
+  return !plan.blocked.empty() && std::ranges::all_of(plan.blocked, is_exempt) &&
+         !contains(review.checks, report::Level::Unsafe, report::check_level);
+}
+
 }  // namespace
 
-void exempt_listing(Settings& settings) {
-  OutputSettings& how = settings.output;
-  if (how.format == Format::Text && !how.fail_on && !how.detailed_exit_code && !settings.execute)
-    how.fail_on = ballast::cli::FailOn::Never;
+bool is_as_htools(const Settings& settings) {
+  const OutputSettings& how = settings.output;
+  return how.format == Format::Text && !how.fail_on && !how.detailed_exit_code && !settings.execute;
 }
 
 Delivery deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& settings,
-                      bool force, const std::function<plan::Plan()>& describe, Output& output) {
+                      const DeliveryOptions& options, const std::function<plan::Plan()>& describe,
+                      Output& output) {
   const OutputSettings& how = settings.output;
   const ballast::cli::ExitPolicy policy = how.policy();
-  // Most runs of hbal need the plan only to find out whether it is blocked or not safe.
-  const bool is_shown = how.report_file || how.plan_file || how.metrics_file ||
-                        how.quiet_if_nothing || !output.is_text() || policy.reports_work ||
-                        policy.fail_on == ballast::cli::FailOn::Unchecked;
-  if (!is_shown && policy.fail_on == ballast::cli::FailOn::Never)
-    return {ballast::cli::kDone, true};
-
-  OrExit<plan::Plan> plan = describe();
-  if (is_shown) plan = finish_plan(std::move(*plan), snapshot, part, settings, force, output);
-  if (!plan) return {plan.error()};
-  const report::Review review = report::review_of(*plan);
-  const ballast::cli::Standing standing = ballast::cli::standing_of(*plan, review);
-  // The text of htools has no verdict, so it would not say why the status is 3.
-  if (policy.rejects(review.level) && output.is_text()) {
-    const report::Verdict verdict = report::lone_verdict(*plan, review);
-    output.note(fmt::format("{}: {}\n", output.role(), verdict.assessment));
+  plan::Plan plan = describe();
+  sign(plan, snapshot, settings, options.force, output);
+  // The replay goes by name, but the text of htools also accepts names that are not unique.
+  if (how.shows_plan()) {
+    if (const auto holds = replay_fresh(plan, snapshot, part, options.force, output); !holds)
+      return {holds.error()};
   }
+  const report::Review review = report::review_of(plan);
+  const ballast::cli::Standing standing = ballast::cli::standing_of(plan, review);
+  if (output.is_text()) note_verdict(plan, review, policy.rejects(review.level), output);
 
-  if (const auto written = write_files(*plan, how, output); !written) return {written.error()};
-  const ballast::cli::PlanStyle style{
-      .verbose = how.verbosity > 1, .summary = how.summary, .fail_on = policy.fail_on};
-  if (!output.is_text()) output.document(ballast::cli::display_plan(*plan, how.format, style));
+  if (const auto written = write_files(plan, how, output); !written) return {written.error()};
+  if (how.writes_script()) {
+    const auto written = write_script(script_of(plan, options, how), *how.commands_file, output);
+    if (!written) return {written.error()};
+  }
+  if (how.format == Format::Shell) {
+    output.document(script_of(plan, options, how));
+  } else if (!output.is_text()) {
+    output.document(ballast::cli::display_plan(
+        plan, how.format, {.verbose = how.verbosity > 1, .summary = how.summary}));
+  }
 
   const bool is_bad = review.level == report::Level::Blocked || policy.rejects(review.level);
   if (how.quiet_if_nothing && !standing.has_work && !is_bad) {
     keep_only_input_warnings(snapshot, output);
     // A broken rule with a penalty has a warning too, but is not worth a mail.
     if (!meets_goals(snapshot.cluster, snapshot.state, part))
-      output.note(unmet_goals(*plan, output));
-    for (const plan::Warning& warning : plan->warnings) {
+      output.note(unmet_goals(plan, output));
+    for (const plan::Warning& warning : plan.warnings) {
       if (report::has_trait(warning.code, report::Trait::Mailed))
         output.note(fmt::format("{}: warning: {}\n", output.role(), warning.text));
     }
   }
 
-  const bool may_start = report::may_start(*plan, review, policy.fail_on);
+  const bool may_start = report::may_start(plan, review, policy.fail_on);
   if (settings.execute && !may_start)
     output.note("No job was submitted. To execute this plan anyway, add --fail-on never.\n");
-  return {ballast::cli::exit_status(standing, policy), may_start};
+  const bool is_exempt =
+      is_as_htools(settings) && has_only_exempt_blocks(plan, review, options.exempt_block);
+  return {is_exempt ? ballast::cli::kDone : ballast::cli::exit_status(standing, policy), may_start};
 }
 
 OrExit<void> deliver_document(const report::Document& document,

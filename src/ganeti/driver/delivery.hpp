@@ -20,14 +20,22 @@ struct Delivery {
   bool may_execute = false;
 };
 
-/// Judges the plan, and prints and writes it in the wanted formats. `describe` makes it, without
-/// what finish_plan() adds. `force`: only the hard rules were asked for.
-Delivery deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& settings,
-                      bool force, const std::function<plan::Plan()>& describe, Output& output);
+struct DeliveryOptions {
+  bool force = false;                ///< Only the hard rules were asked for.
+  bool is_first_phase_only = false;  ///< A script ends after the first job set.
+  /// The code of a block with which the text of htools exits with 0. A test of Ganeti must need it.
+  std::string_view exempt_block{};
+};
 
-/// For hroller and hsqueeze. Ganeti's tests demand status 0 for their listings in the format of
-/// htools, unless an option asks for more.
-void exempt_listing(Settings& settings);
+/// Judges the plan, and prints and writes it in the wanted formats. `describe` makes it, without
+/// what finish_plan() adds.
+Delivery deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& settings,
+                      const DeliveryOptions& options, const std::function<plan::Plan()>& describe,
+                      Output& output);
+
+/// Whether the run prints the text of htools, and no option asks for a decision or acts on one.
+/// Only then may an exit status be that of htools instead of the verdict's.
+bool is_as_htools(const Settings& settings);
 
 /// Adds the tool, version, fingerprint, times and the snapshot's warnings, and the options if the
 /// plan has none. It is an internal error if the plan does not replay on the snapshot.

@@ -119,7 +119,7 @@ class BalanceReport {
   std::vector<std::vector<std::size_t>> job_sets_;
 };
 
-/// The commands of -C and the final snapshot of -S, if the settings ask for them.
+/// The printed commands of -C and the final snapshot of -S, if the settings ask for them.
 OrExit<void> write_results(const Snapshot& snapshot, const Part& part, const Steps& steps,
                            const State& after, const HbalSettings& settings, Output& output);
 

@@ -127,12 +127,11 @@ void Progress::share(double done) {
 
 Cancelled when_output_closes(const Settings& settings) {
   const OutputSettings& how = settings.output;
-  const bool writes_commands =
-      how.commands_file && !how.commands_file->empty() && *how.commands_file != "-";
-  const bool writes_files = writes_commands || how.save_file || how.output_file ||
+  const bool writes_files = how.writes_script() || how.save_file || how.output_file ||
                             how.report_file || how.plan_file || how.metrics_file;
   if (writes_files || settings.execute || how.node_fields || how.print_instances ||
-      how.detailed_exit_code || how.fail_on || settings.request.options.evacuation)
+      how.detailed_exit_code || how.fail_on || settings.request.options.evacuation ||
+      !settings.limits.offline_nodes.empty())
     return {};
   return [] {
     pollfd output{STDOUT_FILENO, 0, 0};

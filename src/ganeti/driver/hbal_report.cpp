@@ -316,16 +316,16 @@ plan::Plan BalanceReport::plan() const {
                                 snapshot_.cluster[part_.group].name);
   }
   plan.blocked = unrecovered(snapshot_.cluster, result().state, part_, settings_.request.options);
-  // Whoever executes a plan wants the nodes of -O empty, with or without -E. For a mere rebalance
-  // around such nodes, Ganeti's tests demand status 0.
+  // -O and Ganeti's mark of a drained node ask for a drain too, with or without -E.
   const auto stays_in_use = [&](NodeId id) {
-    const NodeState& node = result().state[id];
-    return is_named_offline(snapshot_.cluster, id, settings_) &&
-           !(node.primaries.empty() && node.secondaries.empty());
+    const Node& node = snapshot_.cluster[id];
+    const NodeState& end = result().state[id];
+    return node.is_offline && (node.is_drained || !settings_.limits.offline_nodes.empty()) &&
+           !(end.forth_primaries.empty() && end.forth_secondaries.empty());
   };
   const bool is_drain =
-      request.options.evacuation || (settings_.execute && !settings_.has_other_aim() &&
-                                     std::ranges::any_of(part_.nodes, stays_in_use));
+      request.options.evacuation ||
+      (!settings_.has_other_aim() && std::ranges::any_of(part_.nodes, stays_in_use));
   if (is_drain && !request.aims_at<aim::Recovery>()) {
     add_staying(plan);
   } else if (!plan.blocked.empty()) {

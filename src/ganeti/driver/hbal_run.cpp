@@ -2,7 +2,6 @@
 // The run of hbal for one node group, in the order in which htools prints it.
 #include <fmt/format.h>
 
-#include "core/file.hpp"
 #include "core/terminal_layout.hpp"
 #include "ganeti/driver/hbal.hpp"
 #include "ganeti/driver/load.hpp"
@@ -32,9 +31,7 @@ OrExit<void> print_listings(const Cluster& cluster, const State& state, const Pa
   return {};
 }
 
-/// To standard output if `file` is empty or "-", and otherwise to that file.
-OrExit<void> print_job_sets(const Snapshot& snapshot, const Steps& steps, bool first_only,
-                            const std::string& file, Output& output) {
+void print_job_sets(const Snapshot& snapshot, const Steps& steps, bool first_only, Output& output) {
   const Cluster& cluster = snapshot.cluster;
   auto sets = job_sets(cluster, steps);
   if (first_only && sets.size() > 1) sets.resize(1);
@@ -47,17 +44,9 @@ OrExit<void> print_job_sets(const Snapshot& snapshot, const Steps& steps, bool f
       return guarded_commands(cluster, step.instance, step.move, step.before, step.after);
     return commands_of(cluster, step.instance, step.move, step.after);
   });
-  if (file.empty() || file == "-") {
-    const std::string_view heading =
-        first_only ? "First set of jobs:" : "Commands to run to reach the above solution:";
-    output.say(fmt::format("\n{}\n{}", heading, commands_for_people(lines)));
-    return {};
-  }
-  if (const auto written = write_file_raw(file, commands_script(lines)); !written) {
-    return std::unexpected(output.fail_on_file(file, written.error()));
-  }
-  output.say(fmt::format("The commands have been written to file '{}'\n", file));
-  return {};
+  const std::string_view heading =
+      first_only ? "First set of jobs:" : "Commands to run to reach the above solution:";
+  output.say(fmt::format("\n{}\n{}", heading, commands_for_people(lines)));
 }
 
 /// Steps 20 to 27: the plan and what surrounds it.
@@ -96,11 +85,7 @@ OrExit<void> print_plan(const Snapshot& snapshot, const Part& part, const Balanc
 OrExit<void> write_results(const Snapshot& snapshot, const Part& part, const Steps& steps,
                            const State& after, const HbalSettings& settings, Output& output) {
   const OutputSettings& how = settings.output;
-  if (how.commands_file) {
-    auto printed =
-        print_job_sets(snapshot, steps, settings.tool.first_job_group, *how.commands_file, output);
-    if (!printed) return printed;
-  }
+  if (how.prints_commands()) print_job_sets(snapshot, steps, settings.tool.first_job_group, output);
   if (!how.save_file) return {};
 
   const std::string path = *how.save_file + ".balanced";

@@ -123,7 +123,7 @@ OrExit<Part> group_with_room(Snapshot snapshot, std::vector<Part> parts, HbalSet
         errors.push_back(silent.error().message);
         continue;
       }
-      const std::pair cost(report->found().fails_capacity_checks, report->result().steps.size());
+      const std::pair cost(!report->found().blocked.empty(), report->result().steps.size());
       if (best == nullptr || cost < least_cost) std::tie(best, least_cost) = std::pair(&part, cost);
       if (!cost.first && cost.second == 0) return part;
     }

@@ -114,7 +114,8 @@ PipelineOptions pipeline_options(const LoadSettings& load, std::vector<Utilisati
 
 bool speaks_by_name(const Settings& settings) {
   return settings.output.format != Format::Text || settings.output.report_file ||
-         settings.output.plan_file || settings.load.speaks_by_name;
+         settings.output.plan_file || settings.output.writes_script() ||
+         settings.load.speaks_by_name;
 }
 
 /// What the first name that cannot be resolved may have meant. `kind` is "node" or "instance".

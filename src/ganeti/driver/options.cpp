@@ -168,6 +168,7 @@ Status set_transfer_rate(std::optional<double>& rate_mib, MaybeText value) {
 OptionTable printing_table(Settings& s) {
   OutputSettings& out = s.output;
   Window& window = s.request.limits.window;
+  const std::vector<std::string> saved_suffixes = {".original", ".balanced", ".squeezed", ".standard", ".tiered", ".pre-ialloc", ".post-ialloc"};
   const char* const plan_formats = "text,brief,json,shell,markdown,html";
   return {
       {"p,print-nodes", "hail:1 hbal:1 hinfo:1 hscan:1 hspace:1", kOutputHeading, InPlan::No,
@@ -176,13 +177,13 @@ OptionTable printing_table(Settings& s) {
       {"print-instances", "hbal:2 hinfo:2", kOutputHeading, InPlan::No,
        field::flag(out.print_instances), "list the instances before and after"},
       {"C,print-commands", "hbal:3 hsqueeze:7", kOutputHeading, InPlan::No,
-       any_text(out.commands_file, "FILE", "none").with_optional_value(), "print the commands of the plan, or write them to FILE"},
+       any_text(out.commands_file, "FILE", "none").as_output().with_optional_value(), "print the commands of the plan, or write the script of --format shell to FILE"},
       {"v,verbose", "hail:5 hbal:15 hcheck:25 hinfo:7 hroller:7 hscan:4 hspace:9 hsqueeze:8", common(kOutputHeading), InPlan::No,
        field::action([&out] { ++out.verbosity; }).as_list(ListKind::Repeated), "print more details; repeatable"},
       {"q,quiet", "hbal:16 hcheck:21 hinfo:8 hroller:8 hspace:10", kOutputHeading, InPlan::No,
        field::action([&out] { --out.verbosity; }).as_list(ListKind::Repeated), "print fewer details; repeatable"},
       {"S,save", "hail:2 hbal:36 hroller:11 hspace:21 hsqueeze:6", kOutputHeading, InPlan::No,
-       any_text(out.save_file, "FILE", "none"), "save the snapshot to files whose names begin with FILE"},
+       any_text(out.save_file, "FILE", "none").as_output(saved_suffixes), "save the snapshot to files whose names begin with FILE"},
       {"no-headers", "hroller:9 hscan:5 hsqueeze:9", kOutputHeading, InPlan::No,
        field::flag(out.no_headers), "print no header line"},
       Option{"json", "hbal hcheck hinfo hroller hscan hspace hsqueeze", common(kOutputHeading), InPlan::No,
@@ -202,13 +203,13 @@ OptionTable printing_table(Settings& s) {
        field::flag(out.summary).then([&out] { if (out.format == Format::Text) out.format = Format::Brief; }),
        "print only how many more instances fit, and what limits that; also with --format markdown"},
       {"output", "hail hbal hcheck hinfo hroller hscan hspace hsqueeze", kOutputHeading, InPlan::No,
-       any_text(out.output_file, "FILE", "file"), "write to FILE instead of standard output"},
+       any_text(out.output_file, "FILE", "file").as_output(), "write to FILE instead of standard output"},
       {"save-plan", "hbal hcheck hroller hsqueeze", common(kOutputHeading), InPlan::No,
-       any_text(out.plan_file, "FILE", "file"), "also save the plan as JSON in FILE"},
+       any_text(out.plan_file, "FILE", "file").as_output(), "also save the plan as JSON in FILE"},
       {"report", "hail hbal hroller hsqueeze", common(kOutputHeading), InPlan::No,
-       any_text(out.report_file, "FILE", "file"), "write the plan as an HTML page to FILE"},
+       any_text(out.report_file, "FILE", "file").as_output(), "write the plan as an HTML page to FILE"},
       {"report@document", "hcheck hspace", common(kOutputHeading), InPlan::No,
-       any_text(out.report_file, "FILE", "file"), "write the result as an HTML page to FILE"},
+       any_text(out.report_file, "FILE", "file").as_output(), "write the result as an HTML page to FILE"},
       {"rate", "hail hbal hcheck hroller hsqueeze", kOutputHeading, InPlan::No,
        field::parsed(window.rate_mib, "MIB", "float", set_transfer_rate), "in estimates, each disk copy runs at MIB MiB/s"},
       {"parallel", "hail hcheck hroller hsqueeze", kOutputHeading, InPlan::No,
@@ -222,12 +223,12 @@ OptionTable automation_table(Settings& s) {
   fail_on.value_name = "LEVEL";
   Option fail_on_health{fail_on, "hcheck", kAutomationHeading, InPlan::No};
   fail_on_health.id = "fail-on@health";
-  fail_on_health.help = "exit with 3 instead of 1 if the cluster is unhealthy (danger), also for any warning (unchecked), or never";
+  fail_on_health.help = "exit with 3 if the cluster is unhealthy (danger, the default; the text of htools has 1), also for any warning (unchecked), or never";
   return {
       {"machine-readable", "hcheck:11 hspace:15", kAutomationHeading, InPlan::No,
        yes_or_no(out.machine_readable), "print KEY=VALUE lines for programs (yes or no)"},
       {"metrics", "hbal hcheck hinfo hspace", common(kAutomationHeading), InPlan::No,
-       any_text(out.metrics_file, "FILE", "file"), "write Prometheus metrics to FILE"},
+       any_text(out.metrics_file, "FILE", "file").as_output(), "write Prometheus metrics to FILE"},
       {"quiet-if-nothing", "hbal hcheck hsqueeze", common(kAutomationHeading), InPlan::No,
        field::flag(out.quiet_if_nothing), "print nothing if there is nothing to do"},
       {"detailed-exit-code", "hail hbal hcheck hroller hsqueeze", kAutomationHeading, InPlan::No,

@@ -93,6 +93,13 @@ struct OutputSettings {
 
   [[nodiscard]] ballast::cli::ExitPolicy policy() const { return ballast::cli::policy_of(*this); }
   [[nodiscard]] bool is_json() const { return format == Format::Json; }
+  /// Whether -C prints its commands, or else writes a script.
+  [[nodiscard]] bool prints_commands() const { return commands_file == "" || commands_file == "-"; }
+  [[nodiscard]] bool writes_script() const { return commands_file && !prints_commands(); }
+  /// Whether a plan is printed or written in another format than the text of htools.
+  [[nodiscard]] bool shows_plan() const {
+    return format != Format::Text || report_file || plan_file || metrics_file || writes_script();
+  }
   /// A form for people other than the tool's own text is made, printed or written to a file: it
   /// needs a headline.
   [[nodiscard]] bool wants_page() const {

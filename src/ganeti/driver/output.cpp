@@ -217,6 +217,7 @@ OrExit<std::vector<std::string>> read_command_line(const Frame& frame, Settings&
                                                  frame.completion_of_arguments);
   if (opening.status) return std::unexpected(*opening.status);
   drop_unused_storage_default(settings.source, invocation.words);
+  streams.expect(settings.output.format);
   if (const auto& file = settings.output.output_file) streams.write_to(*file, Readers::ByUmask);
   const bool takes_arguments = !frame.completion_of_arguments.empty() || frame.hides_arguments;
   if (!opening.arguments.empty() && !takes_arguments) {

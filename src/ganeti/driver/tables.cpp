@@ -452,24 +452,6 @@ std::string unit_table(const Cluster& cluster, const State& state, std::span<con
   return "Storage units:\n" + fitted_table(table, "  ");
 }
 
-namespace {
-
-constexpr std::string_view kCheckLine = "  check";
-
-constexpr std::string_view kScriptHead =
-    "#!/bin/sh\n\n"
-    "# Auto-generated script for executing cluster rebalancing\n\n"
-    "# To stop, touch the file /tmp/stop-htools\n\n"
-    "set -e\n\n"
-    "check() {\n"
-    "  if [ -f /tmp/stop-htools ]; then\n"
-    "    echo 'Stop requested, exiting'\n"
-    "    exit 0\n"
-    "  fi\n"
-    "}\n\n";
-
-}  // namespace
-
 StepLines::StepLines(const Cluster& cluster, const Part& part) : cluster_(cluster) {
   for (const InstanceId id : part.instances)
     instance_width_ = std::max(instance_width_, utf8_length(cluster[id].alias));
@@ -505,7 +487,6 @@ std::vector<std::string> job_set_lines(const std::vector<BalanceStep>& steps,
     for (std::size_t job = 0; job < job_sets[set].size(); ++job) {
       const BalanceStep& step = steps[job_sets[set][job]];
       lines.push_back(fmt::format("  echo job {}/{}", set + 1, job + 1));
-      lines.emplace_back(kCheckLine);
       for (const std::string& command : commands(step))
         lines.push_back("  gnt-instance " + command);
     }
@@ -515,15 +496,7 @@ std::vector<std::string> job_set_lines(const std::vector<BalanceStep>& steps,
 
 std::string commands_for_people(const std::vector<std::string>& lines) {
   std::string text;
-  for (const std::string& line : lines) {
-    if (line != kCheckLine) text += "  " + line + "\n";
-  }
-  return text;
-}
-
-std::string commands_script(const std::vector<std::string>& lines) {
-  std::string text(kScriptHead);
-  for (const std::string& line : lines) text += line + "\n";
+  for (const std::string& line : lines) text += "  " + line + "\n";
   return text;
 }
 

@@ -103,14 +103,12 @@ using StepCommands = std::function<std::vector<std::string>(const BalanceStep&)>
 std::vector<std::string> job_set_lines(const std::vector<BalanceStep>& steps,
                                        const std::vector<std::vector<std::size_t>>& job_sets,
                                        const StepCommands& commands);
-/// The lines "echo jobset 1, ..." with their empty lines, `check` lines included.
+/// The lines "echo jobset 1, ..." with their empty lines.
 std::vector<std::string> command_lines(const Cluster& cluster,
                                        const std::vector<BalanceStep>& steps,
                                        const std::vector<std::vector<std::size_t>>& job_sets);
 
-/// For the terminal: each line indented by two blanks, without the checks.
+/// For the terminal: each line is indented by two spaces.
 std::string commands_for_people(const std::vector<std::string>& lines);
-/// A shell script that stops where the file /tmp/stop-htools exists.
-std::string commands_script(const std::vector<std::string>& lines);
 
 }  // namespace ballast::ganeti::cli

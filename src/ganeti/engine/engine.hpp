@@ -104,8 +104,6 @@ struct MovePlan {
   std::vector<plan::Blocked> blocked{};  ///< what could not be done
   bool is_settled = false;               ///< There is nothing to do, and a note says so.
   bool is_skipped = false;               ///< It comes from plan_without_search().
-  /// For aim::RoomForNew: hail places the instance only with --no-capacity-checks.
-  bool fails_capacity_checks = false;
 
   /// For aim::LowerScore: how the steps after the urgent ones compare with the greedy plan.
   std::optional<ImproveResult> comparison{};

@@ -165,16 +165,24 @@ Result<MovePlan> room_for_new(const MoveProblem& problem, const aim::RoomForNew&
   }
 
   const bool fits_already = made.plan.steps.empty();
-  const std::string text = fmt::format(
-      "An instance with {} fits {} on {}{}.", wanted.description, fits_already ? "already" : "then",
-      joined(made.nodes, ":", [&](NodeId node) { return cluster[node].alias; }),
-      is_accepted ? ""
-                  : ", but some node could no longer be evacuated, so hail needs "
-                    "--no-capacity-checks to place it");
-  return MovePlan{.result = std::move(made.plan),
-                  .notes = {{"ROOM", text}},
-                  .is_settled = fits_already,
-                  .fails_capacity_checks = !is_accepted};
+  const std::string nodes =
+      joined(made.nodes, ":", [&](NodeId node) { return cluster[node].alias; });
+  const std::string text = fmt::format("An instance with {} fits {} on {}.", wanted.description,
+                                       fits_already ? "already" : "then", nodes);
+  MovePlan found{
+      .result = std::move(made.plan), .notes = {{"ROOM", text}}, .is_settled = fits_already};
+  if (is_accepted) return found;
+
+  plan::Blocked& blocked = found.blocked.emplace_back();
+  blocked.code = "ROOM_REJECTED";
+  blocked.text = "hail would reject the instance, because some node could then not be evacuated";
+  blocked.remedies.push_back(
+      {fmt::format("add capacity, or accept that risk and create the instance with gnt-instance "
+                   "add -n {}",
+                   nodes),
+       {},
+       {}});
+  return found;
 }
 
 Result<MovePlan> room_for_growth(const MoveProblem& problem, const aim::RoomForGrowth& wanted) {

@@ -59,6 +59,7 @@ void start_output(const Program& program, const cli::ParsedLine& parsed, OutputO
   for (const std::string& note : parsed.notes)
     streams.err(fmt::format("{}: {}\n", program.tool, note));
   if (!settings.file.empty()) streams.write_to(settings.file);
+  streams.expect(settings.format);
   streams.keep_colour(settings.style().colour);
   if (is_health_command(parsed.command) && contains(settings.inherited, "quiet-if-nothing") &&
       is_output_awaited(settings.format))

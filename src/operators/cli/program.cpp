@@ -32,7 +32,9 @@ class Run {
   int run(const std::vector<std::string>& words) {
     const auto parsed = cli::parse_with_origins(usage_, options_, words, output_.inherited);
     if (!parsed) {
-      if (cli::is_json_wanted(options_, words)) output_.format = Format::Json;
+      if (const Format format = cli::wanted_format(options_, words); format != Format::Text)
+        output_.format = format;
+      streams_.expect(output_.format);
       return wrong_usage(cli::complaint_of(parsed.error().message, program_.tool));
     }
     if (parsed->wish != Wish::Run) return tell_of_itself(*parsed, words);

@@ -242,18 +242,21 @@ class ScriptPrinter {
     for (std::size_t i = range.first; i < range.last; ++i) {
       // The steps before this one may have taken hours.
       if (i > range.first && !is_watch_) print_checks(plan_.steps[i], plan_.steps[i].n - 1);
-      if (window_seconds_ > 0) print_window_check(i);
+      if (!is_watch_) print_stop_checks(i);
       print_step(plan_.steps[i]);
     }
   }
 
   /// The script must not stop between the moves of instances that a rule keeps together.
-  void print_window_check(std::size_t index) {
+  void print_stop_checks(std::size_t index) {
     const std::vector<plan::Step>& steps = plan_.steps;
     const auto continues = [&](std::size_t i) {
       return bounded_fact(steps[i - 1].system, "joined") > 1;
     };
-    if (index == 0 || continues(index)) return;
+    if (index > 0 && continues(index)) return;
+    line(fmt::format("check_stop_file {}", steps[index].n));
+    if (index == 0 || window_seconds_ == 0) return;
+
     std::int64_t seconds = estimate_of(steps[index]);
     for (std::size_t i = index + 1; i < steps.size() && continues(i); ++i)
       seconds += estimate_of(steps[i]);
@@ -424,9 +427,6 @@ class ScriptPrinter {
     // If a resumed plan has steps, the first one waits for the copies of the finished steps.
     const auto* unseen = find_by(plan_.warnings, "SYNC_UNKNOWN", &plan::Warning::code);
     if (unseen != nullptr && plan_.steps.empty()) notice = unseen->text;
-    // Whoever runs a plan wants the nodes of -O empty.
-    const auto* left = find_by(plan_.warnings, "LEFT_ON_OFFLINE", &plan::Warning::code);
-    if (left != nullptr && plan_.options.find("offline") != nullptr) notice = left->text;
     if (notice.empty() && has_goal_commands(plan_))
       notice = "The goal is not reached until you run: " + joined(plan_.goal->commands, "; ");
     if (notice.empty() && plan_.blocked.empty()) notice = unconfirmed_notice();
@@ -454,6 +454,12 @@ class ScriptPrinter {
 std::string plan_to_shell(const plan::Plan& plan, cli::FailOn fail_on) {
   if (plan.system != plan::System::Ganeti) return ScriptPrinter(plan, fail_on).run();
   return ScriptPrinter(with_serial_time(plan), fail_on).run();
+}
+
+std::string failure_to_shell(std::string_view tool, int status) {
+  const std::string text =
+      fmt::format("This script has no steps, because {} has not made a plan.", tool);
+  return fmt::format("#!/bin/sh\necho {} >&2\nexit {}\n", quoted_line(text), status);
 }
 
 namespace {
@@ -522,6 +528,16 @@ trap 'stopped "$step" 129' HUP
 trap 'stopped "$step" 130' INT
 trap 'stopped "$step" 143' TERM
 )";
+
+constexpr std::string_view kStopFile =
+    R"sh(# check_stop_file STEP: exits with 3 before STEP if the stop file exists
+check_stop_file() {
+  stop_file=${BALLAST_STOP_FILE:-/tmp/stop-htools}
+  if [ "$1" -lt "$first" ] || [ ! -e "$stop_file" ]; then return 0; fi
+  echo "stopped after $(($1 - 1)) of $steps steps, because $stop_file exists. To continue, remove it and run: sh $0 --resume-from $1" >&2
+  exit 3
+}
+)sh";
 
 /// The first step of a run always starts, so that every run makes progress.
 constexpr std::string_view kWindow = R"sh(started=$(date +%s)
@@ -714,6 +730,7 @@ std::string script_functions(const ScriptHead& head) {
         "done\n";
   }
   text += kFunctions;
+  if (head.submits_jobs) text += kStopFile;
   if (head.window_seconds > 0) text += fmt::format("window={}\n{}", head.window_seconds, kWindow);
   if (!head.has_gates && !head.submits_jobs) return text;
 

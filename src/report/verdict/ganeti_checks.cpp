@@ -11,6 +11,7 @@
 #include "core/strings.hpp"
 #include "plan/effects.hpp"
 #include "plan/estimate.hpp"
+#include "plan/ganeti_drain.hpp"
 #include "plan/ganeti_metrics.hpp"
 #include "report/text/words.hpp"
 #include "report/verdict/facts.hpp"
@@ -43,6 +44,12 @@ void check_drain(Findings& found) {
     if (blocked.code == "STAYS") staying.insert(blocked.subject.name);
   }
   const std::size_t count = staying.size();
+  // The plans of earlier releases have only this warning if they were made without -E.
+  if (found.plan.blocked.empty() && plan::is_ganeti_drain(found.plan) &&
+      contains(found.plan.warnings, "LEFT_ON_OFFLINE", &plan::Warning::code)) {
+    found.fail("an offline or drained node is still in use afterwards");
+    return;
+  }
   if (count == 0) return check_completion(found);
   // A rolling reboot goes on around what cannot move.
   if (contains(found.plan.steps, "reboot", &plan::Step::action)) {

@@ -142,6 +142,32 @@ def unfinished_or_unsafe(case, reference, ours):
     return rest == reference or find(case, reference, rest) is not None
 
 
+def script_in_file(case, reference, ours):
+    """-CFILE writes the script of --format shell. The commands are compared with those of htools as -C prints them."""
+    option = next((option for option in case.words if re.fullmatch("-C[^-].*", option[0])), None)
+    if option is None or case.tool not in ("hbal", "hsqueeze"):
+        return False
+    others = [one for one in case.words if not one[0].startswith(("-C", "--print-commands"))]
+    shell = ours.pair.run(dataclasses.replace(case, words=[*others, ["--format=shell"]], merged=False))[1]
+    is_unwritable = "/" in option[0]
+    if ours.status != (1 if is_unwritable else shell.status) and (ours.status, shell.status) != (0, 3):
+        return False
+    if ours.written.get(option[0][2:]) != (None if ours.status == 1 else shell.stdout):
+        return False
+    printed = dataclasses.replace(case, words=[*others, ["-C"]])
+    theirs, mine = ours.pair.run(printed)
+    return runner.compare(printed, theirs, mine) is None or find(printed, theirs, mine) is not None
+
+
+def stops_after_a_failure(case, _, ours):
+    return dataclasses.replace(ours, stdout=ours.stdout.replace(b"Commands to run:\n  set -e\n", b"Commands to run:\n")) if case.tool == "hsqueeze" else None
+
+
+def unhealthy_without_simulation(case, _, ours):
+    is_asked = case.tool == "hcheck" and ["--no-simulation"] in case.words and b"HCHECK_INIT_CLUSTER_NEED_REBALANCE=1" in ours.stdout
+    return dataclasses.replace(ours, status=0) if is_asked and ours.status == 1 and b"HCHECK_OK=1" in ours.stdout else None
+
+
 def unread_cluster(case, reference, ours):
     if case.tool != "hscan" or (reference.status, ours.status) != (2, 1) or b"Command line error" in reference.stderr + reference.stdout:
         return False
@@ -206,6 +232,10 @@ def groups_of_the_task(case, reference, ours):
 
 
 DIFFERENCES = [
+    Difference("-CFILE writes the script of --format shell", "the script of htools succeeds although its plan has failed", script_in_file),
+    Difference("the commands of hsqueeze -C stop after a failure", "those of htools go on to the power-off", and_the_rest(stops_after_a_failure)),
+    Difference("hcheck --no-simulation --machine-readable fails for an unhealthy cluster", "no test of Ganeti needs status 0",
+               and_the_rest(unhealthy_without_simulation)),
     Difference("hbal finds the node groups of a task", "htools asks for -G even for the drain of a named node", groups_of_the_task),
     Difference("hbal exits with 3 and prints the verdict", "a drain leaves instances, or a step copies from a node that is down", unfinished_or_unsafe),
     Difference("hscan exits with 1 for a cluster that it cannot read", "status 2 never means an error in a task", unread_cluster),
@@ -300,14 +330,16 @@ DIFFERENCES = [
 
 
 ADDED_WARNING = re.compile(rb"Warning: (-U: ignoring \d+ lines? that|-U: \S+ contains no|the plan leaves \d+ instances? on|--min-disk is a fraction) .*\n")
+ADDED_VERDICT = re.compile(rb"(?m)^h(bal|roller|squeeze): (No danger found|Needs review|Blocked).*\n")
 HINT = re.compile(rb"(?m)^Hint: .*\n")
 
 
 def without_added_warnings(case, ours):
     """Ballast warns on standard error about input that has no effect, and a drain that leaves instances behind.
-    It follows an error with one hint."""
+    It adds a verdict below "Safe", which tests/scripts/one_answer.py checks, and follows an error with one hint."""
     stream = "stdout" if case.merged else "stderr"
     text = ADDED_WARNING.sub(b"", getattr(ours, stream))
+    text = ADDED_VERDICT.sub(b"", text, count=1) if ours.status != 3 else text
     return dataclasses.replace(ours, **{stream: HINT.sub(b"", text, count=1) if ours.status == 1 else text})
 
 
