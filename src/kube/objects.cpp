@@ -17,6 +17,7 @@
 #include "doc/manifest.hpp"
 #include "kube/object.hpp"
 #include "kube/quantity.hpp"
+#include "kube/tool_output.hpp"
 
 namespace ballast::kube {
 namespace {
@@ -206,11 +207,11 @@ std::vector<Tree>* listed_objects(Tree& document) {
 }
 
 /// A saved response often includes what its program wrote to standard error.
-Result<std::vector<Tree>> parse_response(std::string_view text, const std::string& file,
+Result<std::vector<Tree>> parse_response(std::string_view output, const std::string& file,
                                          std::vector<CodedText>* repeats) {
-  const auto trimmed = without_notices(text, false);
-  if (trimmed) text = *trimmed;
-  if (const auto error = failed_query(text, file, false)) return fail(*error);
+  const auto trimmed = without_messages(output, file);
+  if (!trimmed) return fail(trimmed.error());
+  const std::string& text = *trimmed;
   auto documents = doc::parse_manifests(text, file, repeats);
   if (documents) return documents;
   const auto rest = without_notices(text, true);
@@ -341,6 +342,12 @@ constexpr auto kNoticeStarts = std::to_array<std::string_view>({"Defaulted conta
                                                                 "E#### ##:",
                                                                 "Starting component",
                                                                 "Checking updates for component",
+                                                                "Pulled: ",
+                                                                "Digest: sha",
+                                                                "level=DEBUG ",
+                                                                "level=INFO ",
+                                                                "level=WARN ",
+                                                                "####/##/## ##:##:## ",
                                                                 "Using cluster file ",
                                                                 "The database is available",
                                                                 "Welcome to the fdbcli",
@@ -375,8 +382,14 @@ bool is_shell_prompt(std::string_view line) {
          prompt.find_first_of("\"{") == std::string_view::npos && !line.starts_with('#');
 }
 
+/// Helm 3 starts each line of its log with a position in its source, such as "install.go:225: ".
+bool is_go_log(std::string_view line) {
+  const std::string_view word = line.substr(0, line.find(' '));
+  return word.contains(".go:") && word.ends_with(':') && !word.ends_with(".go:");
+}
+
 bool is_notice(std::string_view line) {
-  return starts_like(line, kNoticeStarts) || is_shell_prompt(line) ||
+  return starts_like(line, kNoticeStarts) || is_go_log(line) || is_shell_prompt(line) ||
          (is_feature_off(line) && !line.contains('{'));
 }
 

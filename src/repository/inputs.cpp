@@ -11,6 +11,7 @@
 #include "core/input.hpp"
 #include "core/strings.hpp"
 #include "doc/access.hpp"
+#include "kube/tool_output.hpp"
 #include "repository/renderers.hpp"
 #include "repository/secrets.hpp"
 
@@ -156,7 +157,12 @@ struct Named {
     const auto text = read_input(path, is_named ? InvalidBytes::Reject : InvalidBytes::Keep);
     if (!text) return fail(text.error());
 
-    const Chunk whole{*text, path == "-" ? "standard input" : path};
+    const std::string name = path == "-" ? "standard input" : path;
+    auto documents = kube::without_messages(*text, name);
+    if (!documents)
+      return fail(without_passwords(documents.error().message), documents.error().place);
+
+    const Chunk whole{std::move(*documents), name};
     const std::size_t known = scope.given.size();
     add_text(whole, checkouts.front());
     if (const auto place = ignored_part(whole, std::span(scope.given).subspan(known));

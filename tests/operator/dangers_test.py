@@ -80,10 +80,6 @@ class FoundationDB(Case):
 
         self.assert_danger("unschedulable", fdb("processCounts.storage=4", files=nodes(True)), fdb("processCounts.storage=4", files=nodes(False)))
 
-    def test_an_edit_of_a_lone_manifest_that_a_running_cluster_rejects(self):
-        files = {"current": {key: FDB["current"][key] for key in ("apiVersion", "kind", "spec")} | {"metadata": {"name": "shop"}}}
-        self.assert_danger("blocked-if-running", fdb("version=7.1.67", files=files), fdb("version=7.3.70", files=files))
-
     def test_a_region_is_dropped(self):
         regions = [{"datacenters": [{"id": "east", "priority": 1}]}, {"datacenters": [{"id": "west", "priority": -1}]}]
         files = edited(edited(FDB, "status.cluster.configuration.regions", regions), "current.spec.databaseConfiguration.regions", regions)

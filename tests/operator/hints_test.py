@@ -114,16 +114,13 @@ class Hints(unittest.TestCase):
     def test_values_that_mean_something_else(self):
         self.assert_rows(VALUES)
 
-    def test_manifest_without_a_status_gets_the_worse_verdict(self):
+    def test_manifest_without_a_status_is_edited_as_a_running_cluster(self):
         with tempfile.NamedTemporaryFile("w") as manifest:
             print("{apiVersion: apps.foundationdb.org/v1beta2, kind: FoundationDBCluster, metadata: {name: a}, spec: {version: 7.3.63}}",
                   file=manifest, flush=True)
             for edit, status in (("storageServersPerPod=2", 0), ("version=7.1.67", 3)):
                 done = self.call(f"hfdb plan {manifest.name} --set {edit} --fail-on danger")
                 self.assertEqual(done.returncode, status, done.stdout)
-                self.assertIn("new cluster", done.stdout.splitlines()[0])
-                running = self.call(next(line for line in done.stdout.splitlines() if "hfdb plan" in line))
-                self.assertEqual((running.returncode, "new cluster" in running.stdout), (status, False))
                 self.assertEqual(self.call(f"hfdb plan -f {manifest.name} --set {edit} --fail-on danger").returncode, 0)
 
     def test_rejected_plan_says_so_first(self):

@@ -34,7 +34,6 @@ class Questions(unittest.TestCase):
         for words in (["htidb", "plan", manifest], ["htidb", "plan", manifest, BILLING / "nodes.yaml"], ["hfdb", "plan", "-f", ORDERS / "cluster.yaml"]):
             self.assertIn("nothing to compare", harness.run(*words, status=1).stderr)
         self.assertEqual(harness.plan("htidb", "plan", manifest, "-f", manifest)["verdict"], "unchanged")
-        self.assertEqual(harness.plan("htidb", "plan", BILLING / "cluster.yaml")["verdict"], "unchanged")
         self.assertTrue(harness.plan("htidb", "plan", "-f", manifest, status=0)["steps"])
 
     def test_an_omitted_cluster_stays(self):

@@ -329,11 +329,6 @@ class Fdb(Stages):
         (fix,) = (fix for fix in self.ask(ORDERS, "plan", f"--set={size}=10Gi")["blocked"][0]["remedies"] if size in fix["set"][0])
         self.assertNotIn(self.ask(ORDERS, "plan", f"--set={fix['set'][0]}")["verdict"], REJECTED)
 
-    def test_a_comment_has_no_command_for_a_manifest_without_a_status(self):
-        manifest = self.committed_manifest()
-        secret = "--set=processes.general.podTemplate.spec.containers[foundationdb].env[PASSWORD].value=hunter"
-        self.assertNotIn("hunter", harness.run("hfdb", "plan", self.save(manifest), secret, "--format=markdown", "--summary").stdout)
-
     def test_an_upgrade_goes_alone(self):
         route = self.route(ORDERS, "--set=version=7.4.5", "--set=storageServersPerPod=2")
         self.assertEqual(assignments(route), [["version=7.4.5"], ["storageServersPerPod=2"]])
@@ -364,7 +359,7 @@ class Fdb(Stages):
         manifest = self.committed_manifest()
         manifest["spec"] |= manual.TLS
         plan = harness.plan("hfdb", "plan", self.save(manifest), "--set=trustedCAs=[second]")
-        self.assertIn(("fails-if-running", "danger"), [(warning["code"], warning["severity"]) for warning in plan["warnings"]])
+        self.assertEqual(plan["verdict"], "unsafe")
 
     def test_fewer_replacements_fit_on_the_spare_nodes(self):
         inputs = self.write(has_host_rule=True, spares=3)

@@ -19,6 +19,8 @@ from harness import ROOT
 LITERAL = re.compile(r'"([\w-]+)"')
 # The source passes the severity of this one as a flag.
 RAISED_INDIRECTLY = {"domain-shares-host"}
+# No program reports these. Their rows describe the plans that users have stored.
+ONLY_STORED = {"blocked-if-running", "fails-if-running"}
 # These show that each way of finding a dangerous code still works.
 EXPECTED = {"tenants-unreadable", "B-GATE", "mode-all", "outage-lag", "unknown-field"}
 
@@ -54,7 +56,7 @@ def main():
     parser.add_argument("--plans", required=True, type=pathlib.Path, help="where golden.py --plans has saved them")
     parser.add_argument("logs", nargs="*", type=pathlib.Path, help="written by findings.py")
     options = parser.parse_args()
-    codes = set(dangerous_codes())
+    codes = set(dangerous_codes()) - ONLY_STORED
     problems = [f"no test provokes {code} as a danger or a block" for code in sorted(codes - set(provoked_codes(options.plans, options.logs)))]
     problems += [f"this test no longer finds {code}" for code in sorted(EXPECTED - codes)]
     print("\n".join(problems) or f"all {len(codes)} codes that can be a danger or a block were provoked")

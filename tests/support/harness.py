@@ -75,7 +75,7 @@ def plan(name, *args, status=(0, 3), **options):
 
 
 def as_saved_input(directory, desired):
-    """Turns a written state of TiDB into a directory of kubectl ballast --save. Only there does an omitted TidbCluster count as deleted."""
+    """Turns a written state of TiDB into a directory of kubectl ballast --save. Only there does an omitted object count as deleted."""
     (directory / "desired.yaml").write_text(pathlib.Path(desired).read_text())
     patterns = {"current": "current.*", "desired": "desired.*", "kube": "kube.*", "nodes": "nodes.*", "pvs": "pvs.*", "pd": "pd-*"}
     files = {role: sorted(path.name for path in directory.glob(pattern)) for role, pattern in patterns.items()}

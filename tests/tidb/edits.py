@@ -24,6 +24,14 @@ class Case(unittest.TestCase):
         files.setdefault("current", tidb_cluster())
         return self.htidb.plan(*(f"--set={one}" for one in assignments), *words, **files)
 
+    def revisions(self, current, desired):
+        """A directory of the plugin, in which an omitted object counts as deleted."""
+        saved = pathlib.Path(tempfile.mkdtemp(dir=self.htidb.directory))
+        (saved / "current.json").write_text("".join(map(json.dumps, current)))
+        (saved / "main").write_text("".join(map(json.dumps, desired)))
+        harness.as_saved_input(saved, saved / "main")
+        return saved
+
     def assert_error(self, text, *words, **files):
         done = self.htidb.run("plan", *words, **files)
         self.assertEqual(done.returncode, 1, done.stdout)
@@ -85,7 +93,7 @@ class NoChangeIsHidden(Case):
                 self.assertEqual((plan["result"], len(subjects(plan, "restart-pod"))), ("changes", pods))
         self.assertIn("W-SUSPEND", codes(self.plan("shop.suspendAction.suspendCompute=true", current=groups())))
         self.assertIn("B-IMMUTABLE", codes(self.plan("shop.tlsCluster.enabled=true", current=groups())))
-        self.assertEqual(len(subjects(self.plan(current=groups(), desired=groups()[:3]), "scale-in")), 2)
+        self.assertEqual(len(subjects(self.htidb.plan(self.revisions(groups(), groups()[:3])), "scale-in")), 2)
 
 
 class LiveObjects(Case):
@@ -266,7 +274,7 @@ class NamesAndStatus(Case):
             return cluster | {"status": {"tikv": {"statefulSet": {"replicas": len(own)}, "stores": stores(own), "peerStores": stores(peers)}}}
         main, big = {i + 1: f"shop-tikv-{i}" for i in range(4)}, {i + 7: f"big-tikv-{i}" for i in range(3)}
         current = [with_status(part(), big, main), with_status(tidb_cluster(), main, big)]
-        self.assertEqual(self.plan(current=current)["result"], "no_change")
+        self.assertEqual(self.plan(current=current, desired=current)["result"], "no_change")
         self.assertIn("B-TIKV-MAXREPLICAS", codes(self.plan("tikv.replicas=0", "big.tikv.replicas=2", current=current)))
 
     def test_the_address_of_pd(self):
@@ -290,11 +298,7 @@ class NamesAndStatus(Case):
 class ReleasedForms(Case):
     def test_deleting_a_part_with_stores_is_blocked_and_staged_safely(self):
         def deletion(deleted, *words):
-            saved = pathlib.Path(tempfile.mkdtemp(dir=self.htidb.directory))
-            (saved / "current.json").write_text(json.dumps(tidb_cluster()) + json.dumps(deleted))
-            (saved / "main").write_text(json.dumps(tidb_cluster()))
-            harness.as_saved_input(saved, saved / "main")
-            return self.htidb.plan(saved, *words)
+            return self.htidb.plan(self.revisions([tidb_cluster(), deleted], [tidb_cluster()]), *words)
 
         self.assertEqual(self.plan(current=[tidb_cluster(), part()], desired=tidb_cluster())["result"], "no_change")
         plan = deletion(part(), "--stages=stages")
@@ -386,13 +390,13 @@ class Suspension(Case):
 class Groups(Case):
     def test_a_group_with_stores_is_drained_before_it_is_deleted(self):
         files = {"current": [*groups(), group("TiKVGroup", "old", 3)], "desired": groups()}
-        plan = self.plan(words=["--stages=stages"], **files)
+        plan = self.htidb.plan(self.revisions(**files), "--stages=stages")
         self.assertEqual((plan["steps"], [block["code"] for block in plan["blocked"]]), ([], ["B-DELETE-WITH-STORES"]))
         self.assertIn("scale it to 0", plan["blocked"][0]["remedies"][0]["text"])
         state, actions = files["current"], []
         for path in sorted((self.htidb.directory / "stages").glob("*.yaml")):
             stage = yaml.load(path.read_text(), LOADER)["items"]
-            actions.append([step["action"] for step in self.plan(current=state, desired=stage)["steps"]])
+            actions.append([step["action"] for step in self.htidb.plan(self.revisions(state, stage))["steps"]])
             state = stage
         self.assertEqual(actions, [["scale-in"]] * 3 + [["delete-statefulset"]])
 

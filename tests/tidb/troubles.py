@@ -48,12 +48,18 @@ def node(name="n1", ready="True"):
             "status": {"allocatable": {"cpu": "8", "memory": "32Gi"}, "conditions": [{"type": "Ready", "status": ready}]}}
 
 
+def both_states(files):
+    """An export alone is not planned if there is nothing to do."""
+    current = files.get("current", tidb_cluster())
+    return {"current": current, "desired": current} | files
+
+
 class Case(unittest.TestCase):
     def setUp(self):
         self.htidb = Htidb()
 
     def text(self, *words, **files):
-        done = self.htidb.run(*words, **{"current": tidb_cluster()} | files)
+        done = self.htidb.run(*words, **both_states(files) if words[0] == "plan" else {"current": tidb_cluster()} | files)
         self.assertIn(done.returncode, (0, 3), done.stderr)
         return " ".join(done.stdout.split())
 
@@ -211,7 +217,7 @@ class Symptoms(Case):
         rolling = {"phase": "Upgrade", "statefulSet": {"replicas": 2, "currentRevision": "shop-tidb-a", "updateRevision": "shop-tidb-b"}}
         suspended = tidb_cluster(suspendAction={"suspendStatefulSet": True}) | {"status": condition("Ready", False)}
         for current in (with_status(tidb=rolling, **condition("Ready", False)), suspended):
-            self.assertNotIn("W-NOT-SETTLED", codes(self.plan(current=current)))
+            self.assertNotIn("W-NOT-SETTLED", codes(self.plan(current=current, desired=current)))
 
     def test_a_phase_that_does_not_end(self):
         self.assertIn("tidb is still in the phase Scale", self.text("plan", current=with_status(tidb={"phase": "Scale"})))

@@ -124,7 +124,7 @@ class Groups(unittest.TestCase):
                       for count in (3, 1))
         current = [three, *groups()]
         self.assertEqual(codes(ask("plan", current=current, desired=current)), set())
-        for desired in ([one, *groups()], [one], [groups()[0], one], groups()):
+        for desired in ([one, *groups()], [one], [groups()[0], one]):
             plan = ask("plan", current=current, desired=desired)
             self.assertEqual((codes(plan), plan["steps"]), ({"W-NOT-PLANNED"}, []))
             self.assertNotIn("No changes", plan["headline"])

@@ -82,12 +82,13 @@ class Loader {
  public:
   /// The inputs must have a current manifest.
   Loader(const InputSet& inputs, const operators::Selection& selection, const Options& options,
-         ObjectRole role, bool is_new)
+         ObjectRole role, BareManifest bare, bool is_new)
       : inputs_(inputs),
         request_(with_capture(selection, inputs)),
         options_(options),
         role_(role),
         was_looked_up_(inputs.capture.has_value()),
+        bare_(bare),
         is_new_(is_new),
         now_(stated_time(selection, inputs)),
         given_now_(selection.now),
@@ -130,13 +131,13 @@ class Loader {
     // If only the status shows the running groups, a plan without them would create the cluster.
     const bool lacks_groups = cluster.groups.empty() && entries_of(object->find("status")).empty();
     if (status) read_database(*status, cluster, now_, context_, lacks_groups);
-    if (status && lacks_groups && has_desired()) check_groups_known(*status);
+    if (status && lacks_groups && edits_running_cluster()) check_groups_known(*status);
     identify_database(cluster, inputs, evidence_);
     evidence_.reject_foreign(cluster.name_space + "/" + cluster.name, "F016", errors_);
     if (!errors_.empty()) return std::unexpected(errors_.told());
     read_desired(*object);
     if (!errors_.empty()) return std::unexpected(errors_.told());
-    const bool is_new = is_bare_manifest(*object) && !has_desired();
+    const bool is_new = is_bare_manifest(*object) && !edits_running_cluster();
     sort_unknown_fields(is_new ? Tree() : *object, result_.desired_spec, crd(), accepts_any_field(),
                         cluster);
     if (is_bare_manifest(*object)) settle_bare_manifest();
@@ -218,6 +219,12 @@ class Loader {
   }
 
   [[nodiscard]] bool has_desired() const { return !inputs_.desired.empty(); }
+
+  /// Whether the current manifest describes a running cluster, even if it has no status. If the
+  /// plugin has found no such object, the cluster does not exist.
+  [[nodiscard]] bool edits_running_cluster() const {
+    return has_desired() || (bare_ == BareManifest::RunningCluster && !is_new_ && !was_looked_up_);
+  }
 
   const std::vector<Tree>& desired_objects() {
     if (!desired_objects_) {
@@ -433,8 +440,8 @@ class Loader {
            cluster.groups.empty() && !cluster.given.database;
   }
 
-  /// Two manifests describe a change to a running cluster, so a status without its process groups
-  /// must not turn that into a creation. Only a cluster that joins others can be new to it.
+  /// A status without the process groups must not turn the edit of a running cluster into a
+  /// creation. Only a cluster that joins others can be new to it.
   void check_groups_known(const Tree& status) {
     const Cluster& cluster = result_.snapshot;
     if (!cluster.groups.empty()) return;
@@ -445,11 +452,11 @@ class Loader {
                 status.place());
   }
 
-  /// Two manifests and nothing else, as in a pull request, describe a change to a running cluster.
-  /// One manifest describes a new cluster, which never runs with the spec before --set.
+  /// A manifest and its edit, as in a pull request, describe a change to a running cluster. A new
+  /// cluster never runs with the spec before --set.
   void settle_bare_manifest() {
     Cluster& cluster = result_.snapshot;
-    if (has_desired() || operators_.planned != operators_.running)
+    if (edits_running_cluster() || operators_.planned != operators_.running)
       return assume_running(cluster, result_.desired);
     if (request_.sets.empty()) return;
     cluster.spec = result_.desired;
@@ -636,7 +643,8 @@ class Loader {
   void check_id_label(Diagnostics& errors) const {
     const Cluster& cluster = result_.snapshot;
     const std::string& label = result_.desired.id_labels.front();
-    if ((cluster.groups.empty() && !has_desired()) || contains(cluster.spec.id_labels, label))
+    if ((cluster.groups.empty() && !edits_running_cluster()) ||
+        contains(cluster.spec.id_labels, label))
       return;
     const auto has_label = [&](const ProcessGroup& group) {
       return !group.pod || contains(group.pod->labels, label, &Pairs::value_type::first);
@@ -812,7 +820,8 @@ class Loader {
   const Options& options_;
   ObjectRole role_;
   bool was_looked_up_;  ///< the kubectl plugin has asked the API server
-  bool is_new_;         ///< the manifest was given only as the desired state
+  BareManifest bare_;
+  bool is_new_;  ///< the manifest was given only as the desired state
   std::optional<Time> now_;
   std::optional<Time> given_now_;
   operators::StoredInputs stored_;
@@ -842,7 +851,7 @@ std::string name_space_of(const Tree& object, const operators::Selection& select
 }
 
 LoadResult load_inputs(InputSet inputs, const operators::Selection& selection,
-                       const Options& options, ObjectRole role) {
+                       const Options& options, BareManifest bare, ObjectRole role) {
   const auto reject = [](Diagnostic error) {
     return std::unexpected(std::vector{std::move(error)});
   };
@@ -867,7 +876,7 @@ LoadResult load_inputs(InputSet inputs, const operators::Selection& selection,
                    {},
                    Fault::Usage});
   }
-  return Loader(inputs, selection, options, role, is_new).run();
+  return Loader(inputs, selection, options, role, bare, is_new).run();
 }
 
 std::optional<ClusterSpec> assign_fields(const Loaded& loaded, bool is_seed,

@@ -47,9 +47,14 @@ enum class ObjectRole : std::uint8_t {
   Peer,  ///< a desired spec or patch is meant for another object
 };
 
+/// What a current manifest stands for if no input shows whether its cluster exists, and there is no
+/// desired manifest.
+enum class BareManifest : std::uint8_t { NewCluster, RunningCluster };
+
 /// All errors where there are any: nothing half understood is returned.
 LoadResult load_inputs(operators::InputSet inputs, const operators::Selection& selection,
-                       const Options& options, ObjectRole role = ObjectRole::Alone);
+                       const Options& options, BareManifest bare,
+                       ObjectRole role = ObjectRole::Alone);
 
 /// For inputs that have nothing but the database's status.
 LoadResult load_status(const operators::InputSet& inputs, std::optional<Time> now);

@@ -54,53 +54,6 @@ engine::OrErrors<CheckedPlan> replayed_plan(const LoadedCluster& cluster, const 
   return CheckedPlan{std::move(planned), std::move(spread)};
 }
 
-/// Gives the plan of a new cluster the verdict that the same --set gets on a running one, if that
-/// is worse. A manifest without a status does not show which of the two is meant.
-void judge_as_running(const LoadedCluster& cluster, plan::Plan& plan) {
-  engine::InputSet inputs = cluster.inputs;
-  inputs.desired = inputs.current;
-  const auto running = load_cluster(inputs, cluster.request, cluster.options);
-  const auto edit = running.and_then(
-      [](const LoadedCluster& loaded) { return checked_plan(loaded, loaded.loaded.desired); });
-  const std::string clause =
-      edit ? "on a running cluster, the edit gets the verdict " + report::short_verdict(edit->plan)
-           : "on a running cluster, the edit is invalid: " + edit.error().front().message;
-  const std::string text = capitalized(clause) + ".";
-
-  // A plan that is not fully checked may or may not need a review.
-  const auto gravity = [](const plan::Plan& one) {
-    const report::Review review = report::review_of(one);
-    return std::pair(review.level, report::shown_level(review));
-  };
-  const auto as_running =
-      edit ? gravity(edit->plan) : std::pair(report::Level::Blocked, report::Level::Blocked);
-  const report::Level level = as_running.first;
-  if (level <= report::Level::Safe || as_running <= gravity(plan)) {
-    plan.notes.push_back({"if-running", text});
-  } else if (level == report::Level::Blocked) {
-    plan.result = plan::Outcome::Blocked;
-    plan::Blocked& block = plan.blocked.emplace_back();
-    block.step = 1;
-    block.code = "blocked-if-running";
-    block.text = clause;
-  } else {
-    const auto severity =
-        level == report::Level::Unsafe ? plan::Severity::Danger : plan::Severity::Warning;
-    const char* code = level >= report::Level::Caution ? "fails-if-running" : "open-if-running";
-    plan.warnings.push_back({code, severity, text, {}, {}});
-  }
-}
-
-/// The command with which the manifest counts as that of a running cluster. Empty if a shell cannot
-/// read the manifest twice.
-std::string command_for_edit(const LoadedCluster& cluster) {
-  const engine::Request& request = cluster.request;
-  const operators::Source& manifest = cluster.inputs.current.back();
-  if (request.command.empty() || !manifest.provenance.is_regular_file) return "";
-  return fmt::format("{} -f {} {}", request.command, shell_word(manifest.name()),
-                     engine::stage_options({.sets = request.selection.sets}));
-}
-
 /// A predicted state has placeholders for the IDs of the groups that an earlier stage has added.
 void note_random_removals(const LoadedCluster& cluster, Planned& planned) {
   if (!cluster.inputs.is_predicted ||
@@ -187,16 +140,6 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*
 
   auto planned = checked_plan(cluster, cluster.loaded.desired);
   if (!planned) return std::unexpected(planned.error());
-  if (contains(cluster.loaded.snapshot.assumptions, "cluster-new", &CodedText::code)) {
-    plan::Plan& plan = planned->plan;
-    const std::string command = command_for_edit(cluster);
-    plan.headline = fmt::format(
-        "This plans a new cluster, because the manifest has no status. {} To plan the edit on a "
-        "running cluster, also give the manifest with -f.",
-        plan.headline);
-    if (!command.empty()) plan.notes.push_back({std::string(report::kCommandIfRunning), command});
-    judge_as_running(cluster, plan);
-  }
   note_random_removals(cluster, *planned);
   return response_for(cluster, std::move(*planned));
 }

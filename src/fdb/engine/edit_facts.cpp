@@ -7,8 +7,11 @@
 #include "fdb/backend/readers.hpp"
 #include "fdb/checks/workloads.hpp"
 #include "fdb/engine/questions.hpp"
+#include "fdb/simulation/operator/pods.hpp"
 #include "operators/engine/quotas.hpp"
 #include "operators/input/state_record.hpp"
+#include <algorithm>
+#include <fmt/format.h>
 
 namespace ballast::fdb {
 namespace {
@@ -63,6 +66,17 @@ std::vector<std::string> guards_of(const ClusterSpec& spec) {
   return filtered(guards, &Guard::second, &Guard::first);
 }
 
+bool has_given_pod(const ProcessGroup& group) { return group.pod && !group.pod->is_assumed; }
+
+/// The simulation trusts a reconciled status, which an edited export has too.
+std::string contradicting_pod(const Loaded& loaded) {
+  for (const ProcessGroup& group : loaded.snapshot.groups) {
+    if (has_given_pod(group) && contradicts_spec(*group.pod, loaded.desired, group.process_class))
+      return fmt::format("pod {} does not have the settings of its template", group.pod->name);
+  }
+  return "";
+}
+
 }  // namespace
 
 engine::EditFacts edit_facts(const LoadedCluster& cluster, std::span<const Simulation> simulations,
@@ -71,7 +85,10 @@ engine::EditFacts edit_facts(const LoadedCluster& cluster, std::span<const Simul
   engine::EditFacts facts{
       .objects = {edited_object(loaded)},
       .shows_progress = loaded.snapshot.given.pods && loaded.snapshot.given.database,
+      .shows_pods = loaded.snapshot.given.database ||
+                    std::ranges::any_of(loaded.snapshot.groups, has_given_pod),
       .admission = engine::admission_of(cluster.inputs, loaded.snapshot.name_space)};
+  if (plan.result == plan::Outcome::NoChange) facts.contradiction = contradicting_pod(loaded);
   for (const Loaded& peer : cluster.peers)
     facts.objects.emplace_back(edited_object(peer)).is_peer = true;
   for (const Simulation& simulation : simulations) {

@@ -59,25 +59,58 @@ PlanOptions plan_options(const engine::InputSet& inputs, const engine::Request& 
   return options;
 }
 
+/// Only a cluster that runs can be edited. A saved plan shows for which kind it was made.
+BareManifest bare_manifest_for(const engine::InputSet& inputs, const engine::Request& request) {
+  if (request.saved != nullptr) {
+    const Value* coordinators = request.saved->before.find("coordinators");
+    const bool is_creation = coordinators != nullptr && *coordinators == Value::list();
+    return is_creation ? BareManifest::NewCluster : BareManifest::RunningCluster;
+  }
+  const bool has_edit = !request.selection.sets.empty() || !request.peer_sets.empty() ||
+                        request.asks<engine::Goal>() || !inputs.later_stages.empty();
+  return has_edit ? BareManifest::RunningCluster : BareManifest::NewCluster;
+}
+
 /// The object of the inputs and then its peers, each with its own desired state.
 engine::OrErrors<std::vector<Loaded>> load_with_peers(const engine::InputSet& inputs,
                                                       const engine::Request& request,
-                                                      const Options& options) {
+                                                      const Options& options, BareManifest bare) {
   std::vector<LoadResult> objects;
-  objects.push_back(load_inputs(inputs, request.selection, options, ObjectRole::WithPeers));
+  objects.push_back(load_inputs(inputs, request.selection, options, bare, ObjectRole::WithPeers));
+  // Beside an export, a peer without a status is about to join the database.
+  if (objects.front() && objects.front()->snapshot.given.status) bare = BareManifest::NewCluster;
   std::vector<std::string> manifests = mapped(inputs.current, &operators::Source::name);
 
   const operators::Selection of_peers{.sets = request.peer_sets, .now = request.selection.now};
   for (const engine::InputSet& peer : inputs.peers) {
-    objects.push_back(load_inputs(peer, of_peers, options, ObjectRole::Peer));
+    objects.push_back(load_inputs(peer, of_peers, options, bare, ObjectRole::Peer));
     append_all(manifests, mapped(peer.current, &operators::Source::name));
   }
   return join_objects(std::move(objects), manifests);
 }
 
+engine::OrErrors<LoadedCluster> load_as(BareManifest bare, const engine::InputSet& inputs,
+                                        const engine::Request& request, const Options& options) {
+  PlanOptions settled = plan_options(inputs, request, options);
+  if (auto enough = check_answerable(inputs, request, "F017", "FoundationDBCluster"); !enough)
+    return std::unexpected(enough.error());
+  if (inputs.peers.empty() || inputs.is_database_only()) {
+    auto loaded = inputs.is_database_only() ? load_status(inputs, request.selection.now)
+                                            : load_inputs(inputs, request.selection, settled, bare);
+    if (!loaded) return std::unexpected(loaded.error());
+    return LoadedCluster{inputs, request, std::move(settled), std::move(*loaded)};
+  }
+
+  auto objects = load_with_peers(inputs, request, settled, bare);
+  if (!objects) return std::unexpected(objects.error());
+  Loaded own = std::move(objects->front());
+  objects->erase(objects->begin());
+  return LoadedCluster{inputs, request, std::move(settled), std::move(own), std::move(*objects)};
+}
+
 engine::Answer simulate_question(const engine::InputSet& inputs, const engine::Request& request,
-                                 const Options& options) {
-  auto cluster = load_cluster(inputs, request, options);
+                                 const Options& options, BareManifest bare) {
+  auto cluster = load_as(bare, inputs, request, options);
   if (!cluster) return std::unexpected(cluster.error());
 
   Cluster& snapshot = cluster->loaded.snapshot;
@@ -102,27 +135,18 @@ engine::Answer simulate_question(const engine::InputSet& inputs, const engine::R
 engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
                                              const engine::Request& request,
                                              const Options& options) {
-  PlanOptions settled = plan_options(inputs, request, options);
-  if (auto enough = check_answerable(inputs, request, "F017", "FoundationDBCluster"); !enough)
-    return std::unexpected(enough.error());
-  if (inputs.peers.empty() || inputs.is_database_only()) {
-    auto loaded = inputs.is_database_only() ? load_status(inputs, request.selection.now)
-                                            : load_inputs(inputs, request.selection, settled);
-    if (!loaded) return std::unexpected(loaded.error());
-    return LoadedCluster{inputs, request, std::move(settled), std::move(*loaded)};
-  }
-
-  auto objects = load_with_peers(inputs, request, settled);
-  if (!objects) return std::unexpected(objects.error());
-  Loaded own = std::move(objects->front());
-  objects->erase(objects->begin());
-  return LoadedCluster{inputs, request, std::move(settled), std::move(own), std::move(*objects)};
+  return load_as(bare_manifest_for(inputs, request), inputs, request, options);
 }
 
 engine::Answer answer(const engine::InputSet& inputs, const engine::Request& request,
                       const Options& options) {
+  // A trial that leaves out the edit or the saved plan is still about the same cluster. But a fix
+  // for a new cluster is planned as its printed --set would be.
+  const BareManifest bare = bare_manifest_for(inputs, request);
+  const bool is_settled = bare == BareManifest::RunningCluster || request.saved != nullptr;
   return engine::judged_answer(inputs, request, "F018", [&](const auto& given, const auto& asked) {
-    return simulate_question(given, asked, options);
+    return simulate_question(given, asked, options,
+                             is_settled ? bare : bare_manifest_for(given, asked));
   });
 }
 

@@ -10,8 +10,6 @@
 #include "core/contains.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
-#include "doc/access.hpp"
-#include "kube/objects.hpp"
 #include "operators/cli/planner.hpp"
 #include "report/text/words.hpp"
 
@@ -26,34 +24,29 @@ engine::Request edit_request(const Frontend& frontend) {
   return request;
 }
 
-/// A manifest that is compared with itself always matches.
-bool has_two_states(const InputSet& inputs, const engine::Request& request,
-                    const engine::Response& response) {
-  if (response.plan.value().result != plan::Outcome::NoChange || !request.asks<engine::Edit>() ||
-      !request.selection.sets.empty() || !request.peer_sets.empty() || inputs.capture)
-    return true;
+/// Whether the plan compares the spec with another one, or with what the API server has.
+bool has_two_states(const InputSet& inputs, const engine::Request& request) {
   // RUNNING:RELEASE asks about an upgrade of the operator.
-  if (const Value* releases = request.options.find("operator_version");
-      releases != nullptr && contains(report::value_text(*releases), ':'))
-    return true;
+  const Value* releases = request.options.find("operator_version");
+  return !request.asks<engine::Edit>() || !request.selection.sets.empty() ||
+         !request.peer_sets.empty() || inputs.capture ||
+         (!inputs.current.empty() && !inputs.desired.empty()) ||
+         (releases != nullptr && contains(report::value_text(*releases), ':'));
+}
 
-  const auto has_any = [](const Sources& sources, const auto& is_wanted) {
-    return std::ranges::any_of(sources, [&](const Source& source) {
-      const auto documents = source.documents().value_or(std::vector<doc::Tree>());
-      return std::ranges::any_of(kube::flatten_lists(documents), is_wanted);
-    });
-  };
-  const auto has_status = [](const doc::Tree& object) {
-    return !doc::value_at(object, {"status"}).entries().empty();
-  };
-  // A repository can also have objects such as Services, which show nothing about the cluster.
-  const auto is_made_by_operator = [](const doc::Tree& object) {
-    return contains(split("Pod PersistentVolumeClaim StatefulSet", ' '), text_at(object, {"kind"}));
-  };
-  return (!inputs.current.empty() && !inputs.desired.empty()) ||
-         (!inputs.responses.empty() && response.edit.fits_responses) ||
-         response.edit.shows_progress || has_any(inputs.current, has_status) ||
-         has_any(inputs.kube, is_made_by_operator);
+/// Why a single spec must not be said to match; empty if it may. Its own status is no evidence,
+/// because that stays in an export that the user edits.
+std::string objection_to_match(const engine::EditFacts& facts) {
+  if (!facts.contradiction.empty()) {
+    return fmt::format(
+        "there is nothing to compare this manifest with, and it differs from the running cluster: "
+        "{}. "
+        "Give the unedited export as an argument, and the desired manifest with -f",
+        visible(facts.contradiction));
+  }
+  if (facts.shows_pods) return "";
+  return "there is nothing to compare this manifest with. Give the cluster's pods too, or give the "
+         "running cluster or the old manifest as an argument, and the change with -f or --set";
 }
 
 /// Rows refer to what they can change, so this takes a copy.
@@ -167,11 +160,13 @@ InputSet Frontend::with_later_stages(InputSet inputs) const {
 engine::Answer Frontend::ask(const engine::Request& request, std::string_view command) const {
   return read(request, command).and_then([&](const InputSet& inputs) {
     engine::Answer found = answer(inputs, request);
-    if (!found || command != "plan" || has_two_states(inputs, request, *found)) return found;
-    return engine::Answer(refusal(
-        {std::string(database->program.usage_code), "-",
-         "there is nothing to compare this manifest with. Give the running cluster or the old "
-         "manifest as an argument, and the change with -f or --set"}));
+    if (!found || command != "plan" || found->plan.value().result != plan::Outcome::NoChange ||
+        has_two_states(inputs, request))
+      return found;
+    std::string objection = objection_to_match(found->edit);
+    if (objection.empty()) return found;
+    return engine::Answer(
+        refusal({std::string(database->program.usage_code), "-", std::move(objection)}));
   });
 }
 

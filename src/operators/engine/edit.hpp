@@ -35,7 +35,9 @@ struct EditFacts {
   std::vector<doc::Tree> companions{};
   plan::Peak growth{};
   bool shows_progress = false;  ///< the inputs show whether the operator has finished
-  bool fits_responses = true;   ///< the database's own responses show the desired number of servers
+  bool shows_pods = false;      ///< the inputs list its pods, StatefulSets or running servers
+  /// How the inputs contradict the desired spec. It is set only for a plan without changes.
+  std::string contradiction{};
   operators::SpreadAdvice spread{};
   /// That of the main object's namespace. Null if nothing restricts it.
   std::shared_ptr<const kube::Admission> admission{};

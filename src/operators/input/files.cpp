@@ -258,23 +258,60 @@ struct InputRole {
   std::vector<std::string> InputFiles::* given;
   FileList found;
   Sources InputSet::* read;
-  bool is_additive = false;  ///< the option adds to a capture instead of replacing its files
+  bool is_single = false;  ///< only one such input can exist, so an option replaces the others
 };
 
 std::array<InputRole, 6> input_roles(const InputFiles& files) {
-  return {{{&InputFiles::current, &SavedInput::current, &InputSet::current},
-           {&InputFiles::desired, &SavedInput::desired, &InputSet::desired},
-           {&InputFiles::kube, &SavedInput::kube, &InputSet::kube, files.is_fdb},
-           {&InputFiles::nodes, &SavedInput::nodes, &InputSet::nodes, files.is_fdb},
-           {&InputFiles::volumes, &SavedInput::volumes, &InputSet::volumes, files.is_fdb},
+  return {{{&InputFiles::current, &SavedInput::current, &InputSet::current, files.is_fdb},
+           {&InputFiles::desired, &SavedInput::desired, &InputSet::desired, true},
+           {&InputFiles::kube, &SavedInput::kube, &InputSet::kube},
+           {&InputFiles::nodes, &SavedInput::nodes, &InputSet::nodes},
+           {&InputFiles::volumes, &SavedInput::volumes, &InputSet::volumes},
            {&InputFiles::responses, files.is_fdb ? &SavedInput::status : &SavedInput::pd,
-            &InputSet::responses}}};
+            &InputSet::responses, files.is_fdb}}};
 }
 
-void fill_absent_options(const SavedInput& found, InputFiles& files) {
+/// A source without a text is a parsed document, or a part of a file.
+bool is_same_input(const Source& a, const Source& b) {
+  return a == b || (a.text() && !a.text()->empty() && a.text() == b.text());
+}
+
+/// The one rule by which the inputs that the user has named join those of a directory, a capture
+/// or a stream. A file that is given in both ways counts once.
+void add_named_inputs(const InputSet& named, const InputFiles& files, InputSet& inputs) {
   for (const InputRole& role : input_roles(files)) {
-    if ((files.*role.given).empty()) files.*role.given = found.*role.found;
+    Sources& sources = inputs.*role.read;
+    if (role.is_single && !(named.*role.read).empty()) {
+      sources = named.*role.read;
+      continue;
+    }
+    const Sources found = sources;
+    for (const Source& source : named.*role.read) {
+      const auto is_same = [&](const Source& other) { return is_same_input(source, other); };
+      if (std::ranges::none_of(found, is_same)) sources.push_back(source);
+    }
   }
+}
+
+/// The files of a directory that no option replaces. The others are not read, so that an output
+/// may overwrite them.
+InputFiles kept_files(const SavedInput& found, const InputFiles& files) {
+  InputFiles kept{.is_fdb = files.is_fdb};
+  for (const InputRole& role : input_roles(files)) {
+    if (!role.is_single || (files.*role.given).empty()) kept.*role.given = found.*role.found;
+  }
+  return kept;
+}
+
+Error replaced_input(const Source& replaced, const Source& by) {
+  return {fmt::format("this input is ignored, because {} replaces it", visible(by.name())),
+          {replaced.name()}};
+}
+
+/// The file that replaces the cluster of a directory or a stream may be meant as its edit.
+void add_replaced_cluster(const Sources& found, const Sources& named, std::vector<Error>& unused) {
+  if (!found.empty() && !named.empty() && !is_same_input(found.back(), named.back()))
+    unused.push_back(replaced_input(found.back(), named.back()));
 }
 
 Status check_single_files(const SavedInput& found) {
@@ -348,6 +385,31 @@ std::vector<doc::Tree> manifests_in(const Sources& sources) {
   return objects;
 }
 
+/// The namespace and the name of the cluster object, if the inputs have exactly one.
+std::optional<std::pair<std::string, std::string>> only_cluster_of(const InputSet& inputs) {
+  const std::vector<doc::Tree> clusters = filtered(manifests_in(inputs.current), is_cluster_object);
+  if (clusters.size() != 1) return std::nullopt;
+  return std::pair(text_at(clusters.front(), {"metadata", "namespace"}),
+                   text_at(clusters.front(), {"metadata", "name"}));
+}
+
+/// A written state has one set of surroundings for all its objects.
+InputSet peer_of(const InputSet& main, const Source& manifest) {
+  InputSet peer = main;
+  peer.current = {manifest};
+  peer.peers.clear();
+  return peer;
+}
+
+/// A database has each object once, so a named peer replaces its namesake in a written state.
+void add_named_peers(std::vector<InputSet> named, InputSet& inputs) {
+  std::erase_if(inputs.peers, [&](const InputSet& written) {
+    const auto cluster = only_cluster_of(written);
+    return cluster && contains(named, cluster, only_cluster_of);
+  });
+  append_all(inputs.peers, named);
+}
+
 }  // namespace
 
 void add_ignored_edits(const Sources& manifests, std::vector<Error>& unused) {
@@ -416,11 +478,8 @@ void InputReader::keep_last(std::vector<std::string>& paths, std::vector<Error>&
     const Source& last = source(paths.back());
     std::error_code ignored;
     if (first.text() != last.text() &&
-        !std::filesystem::equivalent(paths.front(), paths.back(), ignored)) {
-      unused.push_back(
-          {fmt::format("this input is ignored, because {} replaces it", visible(last.name())),
-           {first.name()}});
-    }
+        !std::filesystem::equivalent(paths.front(), paths.back(), ignored))
+      unused.push_back(replaced_input(first, last));
     paths.erase(paths.begin());
   }
 }
@@ -455,35 +514,13 @@ InputSet InputReader::from_files(const InputFiles& files) {
   return inputs;
 }
 
-InputSet InputReader::from_index(const InputFiles& files, const SavedInput& index,
-                                 const std::string& directory) {
-  // A file that an option replaces is not read, so that an output may overwrite it.
-  InputFiles listed{.is_fdb = files.is_fdb};
-  for (const InputRole& role : input_roles(files)) {
-    if ((files.*role.given).empty() || role.is_additive) listed.*role.given = index.*role.found;
-  }
-
-  InputSet captured = from_files(listed);
-  captured.directory = directory;
-  append_all(listed.kube, files.kube);
-  captured.written_at = time_of_exports(listed);
-  return with_options(std::move(captured), index, files);
-}
-
-InputSet InputReader::with_options(InputSet captured, SavedInput index, InputFiles files) {
-  files.current.clear();
+InputSet InputReader::with_options(InputSet captured, SavedInput index, const InputFiles& files) {
   const InputSet named = from_files(files);
-  for (const InputRole& role : input_roles(files)) {
-    const Sources& added = named.*role.read;
-    Sources& sources = captured.*role.read;
-    if (!added.empty() && !role.is_additive) sources.clear();
-    sources.insert(role.read == &InputSet::kube ? sources.end() : sources.begin(), added.begin(),
-                   added.end());
-  }
+  add_named_inputs(named, files, captured);
 
   captured.clock = named.clock;
-  captured.is_one_capture =
-      files.kube.empty() && files.nodes.empty() && files.volumes.empty() && files.responses.empty();
+  captured.is_one_capture = files.current.empty() && files.kube.empty() && files.nodes.empty() &&
+                            files.volumes.empty() && files.responses.empty();
   captured.is_accepted = files.desired.empty();
   if (!captured.is_accepted) index.sets = index.applied_sets = {};
   captured.assumptions = index.assumptions;
@@ -491,8 +528,7 @@ InputSet InputReader::with_options(InputSet captured, SavedInput index, InputFil
   return captured;
 }
 
-Result<InputSet> InputReader::from_directory(InputFiles files) {
-  const std::string directory = std::exchange(files.current, {}).front();
+Result<InputSet> InputReader::from_directory(const std::string& directory, InputFiles files) {
   const bool is_capture = has_index(directory);
   std::vector<Error> unused;
   auto found = list(directory, files.desired, &unused);
@@ -503,57 +539,61 @@ Result<InputSet> InputReader::from_directory(InputFiles files) {
   if (found->current.empty() && found->desired.empty()) {
     if (Status own = check_database(*found, files.is_fdb); !own) return fail(own.error());
   }
+  if (files.is_fdb && !files.current.empty() && !found->current.empty())
+    add_replaced_cluster({source(found->current.back())}, {source(files.current.back())}, unused);
 
-  const bool supplies_desired =
-      !is_capture && files.desired.empty() && !found->desired.empty() && files.takes_desired;
-  if (!is_capture) fill_absent_options(*found, files);
-  InputSet inputs = is_capture ? from_index(files, *found, directory) : from_files(files);
+  InputFiles all = kept_files(*found, files);
+  InputSet inputs = from_files(all);
+  if (is_capture) {
+    inputs.directory = directory;
+    inputs = with_options(std::move(inputs), *found, files);
+  } else {
+    add_named_inputs(from_files(files), files, inputs);
+  }
   split_mixed_files(inputs);
 
   std::vector<std::string> used;
   for (const InputRole& role : input_roles(files)) {
-    append_all(used, files.*role.given);
+    append_all(all.*role.given, files.*role.given);
+    append_all(used, all.*role.given);
     if (is_capture) append_all(used, (*found).*role.found);
   }
+  inputs.written_at = time_of_exports(all);
+
+  // The peers are made first, because the assumptions below are about the main cluster.
+  if (files.takes_peers) {
+    for (const std::string& name : read_state_listing(directory).peers()) {
+      const std::string path = (std::filesystem::path(directory) / name).string();
+      inputs.peers.push_back(peer_of(inputs, from_files({.current = {path}}).current.front()));
+    }
+  }
+  auto whole = with_peers(std::move(inputs), files);
+  if (!whole) return whole;
+
   const std::vector<CodedText> skipped = skipped_files(directory, used);
-  inputs.assumptions.insert(inputs.assumptions.begin(), skipped.begin(), skipped.end());
-  if (supplies_desired) {
-    inputs.assumptions.push_back({kDesiredFile, "the desired state is that of " +
+  whole->assumptions.insert(whole->assumptions.begin(), skipped.begin(), skipped.end());
+  if (!is_capture && files.desired.empty() && !found->desired.empty()) {
+    whole->assumptions.push_back({kDesiredFile, "the desired state is that of " +
                                                     joined(found->desired, ", ", shown_file_name)});
   }
-  inputs.unused = std::move(unused);
-
-  if (files.takes_peers && files.peers.empty()) {
-    for (const std::string& name : read_state_listing(directory).peers())
-      files.peers.push_back((std::filesystem::path(directory) / name).string());
-  }
-  return with_peers(std::move(inputs), std::move(files));
+  whole->unused = std::move(unused);
+  return whole;
 }
 
-Result<InputSet> InputReader::from_stream(InputFiles files) {
-  const Source& stream = source(std::exchange(files.current, {}).front());
+Result<InputSet> InputReader::from_stream(const Source& stream, const InputFiles& files) {
   const auto state = files_in_stream(stream);
   if (!state) return fail(state.error());
 
-  const InputSet options = from_files(files);
-  InputSet inputs = state_inputs(*state, stream.name() + ": ", options.clock);
+  InputSet named = from_files(files);
+  InputSet inputs = state_inputs(*state, stream.name() + ": ", named.clock);
   if (!files.takes_desired) inputs.desired.clear();
-  if (!files.takes_peers || !files.peers.empty()) inputs.peers.clear();
+  if (!files.takes_peers) inputs.peers.clear();
+  if (files.is_fdb) add_replaced_cluster(inputs.current, named.current, inputs.unused);
 
-  const auto apply_options = [&](InputSet& cluster) {
-    for (const InputRole& role : input_roles(files)) {
-      if (!(options.*role.read).empty()) cluster.*role.read = options.*role.read;
-    }
-  };
-  apply_options(inputs);
-  std::ranges::for_each(inputs.peers, apply_options);
-  for (const std::string& path : files.peers) {
-    InputSet peer = inputs;
-    peer.current = {source(path)};
-    peer.peers.clear();
-    inputs.peers.push_back(std::move(peer));
-  }
-  return inputs;
+  add_named_inputs(named, files, inputs);
+  named.current.clear();
+  for (InputSet& peer : inputs.peers) add_named_inputs(named, files, peer);
+  return with_peers(std::move(inputs), files);
 }
 
 /// Whether the path can stand for --current. Reading it there reports any error.
@@ -572,11 +612,7 @@ Result<InputSet> InputReader::from_arguments(InputFiles files) {
     const bool is_directory = is_saved_input(path);
     if ((is_directory && arguments.size() == 1 && files.current.empty()) ||
         describes_cluster(path, files.desired)) {
-      if (!files.current.empty())
-        return fail(fmt::format("{} already describes the cluster; give a new manifest with -f",
-                                visible(files.current.front())),
-                    Place{path});
-      files.current = {path};
+      files.current.insert(files.current.begin(), path);
     } else if (Status added = is_directory ? sorter.add_further_directory(path, files.desired)
                                            : sorter.add_named(path);
                !added) {
@@ -597,13 +633,14 @@ Result<InputSet> InputReader::from_arguments(InputFiles files) {
   if (!inputs) return inputs;
   for (const Error& error : sorter.unused()) append_once(inputs->unused, error);
   append_all(inputs->assumptions, sorter.assumptions());
+  InputSet further;
+  for (const InputRole& role : input_roles(files)) {
+    for (const std::string& path : named.*role.found) append_once(further.*role.read, source(path));
+  }
   const auto add_named = [&](InputSet& cluster) {
-    for (const InputRole& role : input_roles(files)) {
-      for (const std::string& path : named.*role.found) {
-        append_once(cluster.*role.read, source(path));
-        cluster.is_one_capture = false;
-      }
-    }
+    add_named_inputs(further, files, cluster);
+    for (const InputRole& role : input_roles(files))
+      cluster.is_one_capture = cluster.is_one_capture && (further.*role.read).empty();
     split_mixed_files(cluster);
   };
   add_named(*inputs);
@@ -618,16 +655,29 @@ Result<InputSet> InputReader::from_arguments(InputFiles files) {
 
 Result<InputSet> InputReader::with_peers(InputSet inputs, InputFiles files) {
   files.takes_peers = false;
+  std::vector<InputSet> named;
   for (const std::string& path : std::exchange(files.peers, {})) {
     files.current = {path};
     auto peer = read(files);
     if (!peer) return peer;
-    inputs.peers.push_back(std::move(*peer));
+
+    // The objects of a capture may be those of another Kubernetes cluster than the peer's.
+    if (!inputs.capture && !peer->capture) {
+      const SavedInput own =
+          is_saved_input(path) ? list(path, files.desired).value_or(SavedInput()) : SavedInput();
+      for (const InputRole& role : input_roles(files)) {
+        if (role.read != &InputSet::current && (own.*role.found).empty())
+          (*peer).*role.read = inputs.*role.read;
+      }
+    }
+    named.push_back(std::move(*peer));
   }
+  add_named_peers(std::move(named), inputs);
   return inputs;
 }
 
-Result<InputSet> InputReader::from_options(const InputFiles& files) {
+Result<InputSet> InputReader::from_options(const std::optional<std::string>& whole,
+                                           const InputFiles& files) {
   // The reader of a status takes an absent section for a healthy one.
   if (files.is_fdb && !files.responses.empty()) {
     const Source::Documents& status = source(files.responses.back()).documents();
@@ -635,11 +685,28 @@ Result<InputSet> InputReader::from_options(const InputFiles& files) {
       return fail("this is not the output of status json", status->front().place());
   }
 
-  if (files.current.size() == 1 && is_saved_input(files.current.front()))
-    return from_directory(files);
-  if (files.current.size() == 1 && is_state_stream(source(files.current.front())))
-    return from_stream(files);
-  return with_peers(from_files(files), files);
+  if (!whole) return with_peers(from_files(files), files);
+  return is_saved_input(*whole) ? from_directory(*whole, files)
+                                : from_stream(source(*whole), files);
+}
+
+/// Removes the directory or the stream from the paths of --current, and returns it.
+Result<std::optional<std::string>> InputReader::take_whole_input(
+    std::vector<std::string>& current) {
+  std::optional<std::string> whole;
+  for (const std::string& path : std::exchange(current, {})) {
+    std::error_code ignored;
+    if (!is_saved_input(path) && !is_state_stream(source(path))) {
+      current.push_back(path);
+    } else if (!whole) {
+      whole = path;
+    } else if (path != *whole && !std::filesystem::equivalent(path, *whole, ignored)) {
+      return fail(fmt::format("{} already describes the cluster; give a new manifest with -f",
+                              visible(*whole)),
+                  Place{path});
+    }
+  }
+  return whole;
 }
 
 /// For the options that take exports of other objects than the cluster.
@@ -666,6 +733,11 @@ Result<InputSet> InputReader::read(const InputFiles& given) {
 
   InputFiles files = given;
   std::vector<Error> unused;
+  // hfdb reads only the last cluster, even if that is a directory's.
+  if (files.is_fdb && !files.current.empty() && is_saved_input(files.current.back()))
+    keep_last(files.current, unused);
+  const auto whole = take_whole_input(files.current);
+  if (!whole) return fail(whole.error());
   if (files.is_fdb) {
     keep_last(files.current, unused);
     keep_last(files.desired, unused);
@@ -678,7 +750,7 @@ Result<InputSet> InputReader::read(const InputFiles& given) {
     }
   }
 
-  auto inputs = from_options(files);
+  auto inputs = from_options(*whole, files);
   if (!inputs) return inputs;
   for (Error& error : unused) append_once(inputs->unused, std::move(error));
   add_ignored_edits(inputs->desired, inputs->unused);
@@ -688,7 +760,9 @@ Result<InputSet> InputReader::read(const InputFiles& given) {
 
 Result<InputSet> InputReader::read_capture(const InputFiles& given, SavedInput index,
                                            InputSet captured) {
-  InputSet inputs = with_options(std::move(captured), std::move(index), given);
+  InputFiles files = given;
+  files.current.clear();
+  InputSet inputs = with_options(std::move(captured), std::move(index), files);
   inputs.is_live = true;
   return with_peers(std::move(inputs), given);
 }

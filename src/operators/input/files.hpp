@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,8 +26,9 @@ struct StageOptions {
   std::vector<std::string> peer_sets{};
 };
 
-/// The paths that the command line names. A single `current` may be a directory or the output of
-/// `hplan after`, whose files then stand in for the options that are not given.
+/// The paths that the command line names. One `current` may be a directory or the output of
+/// `hplan after`. The other files add to its inputs, and replace those of which there can be only
+/// one: the desired state, and FoundationDB's manifest and status.
 struct InputFiles {
   std::vector<std::string> current{};
   std::vector<std::string> desired{};
@@ -35,14 +37,13 @@ struct InputFiles {
   std::vector<std::string> volumes{};
   std::vector<std::string> responses{};
   std::vector<std::string> peers{};
-  /// FoundationDB has a single manifest and a single status. The Kubernetes
-  /// objects of the options are added to those of a capture, where for TiDB they replace them.
+  /// FoundationDB has a single manifest and a single status.
   bool is_fdb = false;
   /// False skips the desired manifests of a directory without an index.
   bool takes_desired = true;
   /// The command looks only at the running cluster, so a named manifest is unused too.
   bool ignores_desired = false;
-  /// A written state supplies its peers, unless `peers` names some.
+  /// A written state supplies its peers.
   bool takes_peers = false;
   /// Files and directories whose content decides their role. They add to all other inputs.
   std::vector<std::string> arguments{};
@@ -73,13 +74,12 @@ class InputReader {
 
  private:
   void add_ignored_exports(const InputFiles& files, InputSet& inputs);
-  Result<InputSet> from_options(const InputFiles& files);
+  Result<std::optional<std::string>> take_whole_input(std::vector<std::string>& current);
+  Result<InputSet> from_options(const std::optional<std::string>& whole, const InputFiles& files);
   InputSet from_files(const InputFiles& files);
-  InputSet from_index(const InputFiles& files, const SavedInput& index,
-                      const std::string& directory);
-  InputSet with_options(InputSet captured, SavedInput index, InputFiles files);
-  Result<InputSet> from_directory(InputFiles files);
-  Result<InputSet> from_stream(InputFiles files);
+  InputSet with_options(InputSet captured, SavedInput index, const InputFiles& files);
+  Result<InputSet> from_directory(const std::string& directory, InputFiles files);
+  Result<InputSet> from_stream(const Source& stream, const InputFiles& files);
   Result<InputSet> from_arguments(InputFiles files);
   bool describes_cluster(const std::string& path, const std::vector<std::string>& skipped);
   Result<InputSet> with_peers(InputSet inputs, InputFiles files);

@@ -95,7 +95,7 @@ void add_objects_of_kind(const Source& source, std::initializer_list<std::string
 
 /// The documents of a file if its layout is exactly the one that Ballast writes; else none.
 std::vector<doc::Tree> emitted_documents(const Source& source) {
-  if (!source.provenance.is_regular_file || !source.text()) return {};
+  if (!source.text()) return {};
   auto documents = doc::parse_yaml(*source.text(), "");
   if (!documents || joined(*documents, "---\n", doc::emit_yaml) != *source.text()) return {};
   return std::move(*documents);
@@ -120,7 +120,7 @@ InputSet state_inputs(const StateFiles& files, const std::string& prefix, std::i
     if (name == "current.yaml" || name == "cluster.yaml") {
       inputs.current.push_back(source);
     } else if (name == "desired.yaml") {
-      inputs.desired.push_back(source);
+      inputs.desired.emplace_back(source).provenance.is_in_tidb_state = true;
     } else if (name.starts_with(kPeerFilePrefix)) {
       peers.push_back(source);
     } else if (name == "short-nodes.yaml") {
@@ -169,6 +169,7 @@ bool is_cluster_object(const doc::Tree& object) {
 /// --write-status writes a single file under any name. An object from the API server would have a
 /// resourceVersion, and one from version control would have no status.
 bool is_fdb_state(const Source& source) {
+  if (!source.provenance.is_regular_file) return false;
   return std::ranges::any_of(emitted_documents(source), [](const doc::Tree& object) {
     return text_at(object, {"kind"}) == "FoundationDBCluster" && object.find("status") != nullptr &&
            object.at({"metadata", "resourceVersion"}) == nullptr;

@@ -98,7 +98,7 @@ class Reader {
   }
 
   /// The output of helm and kustomize contains other objects. A misspelled kind is still an error,
-  /// because skipping the object would plan its deletion.
+  /// because skipping the object would hide its edit.
   void skip(const Tree& document, const std::string& file) {
     const std::string kind = kind_of_object(document);
     if (const std::string hint = kind_hint(kind); !hint.empty() && !is_foreign(document)) {

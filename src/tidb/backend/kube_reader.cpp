@@ -299,6 +299,15 @@ std::vector<Tree> add_live_nodes(const operators::Sources& sources, const KubeDa
       reject_document(document, sources.front().name(), "unknown content: " + expected, errors);
     }
   }
+
+  // A node that is in both formats would count twice.
+  for (const Tree& document : documents) {
+    const Tree* item = lookup(short_nodes, object_name_of(document));
+    if (item == nullptr || operators::is_simulated(document)) continue;
+    const Error error =
+        operators::undecided("node " + object_name_of(document), document.place(), item->place());
+    errors.add("E014", "", error.message, error.place);
+  }
   return documents;
 }
 

@@ -51,18 +51,20 @@ bool has_duplicates(const Documents& side) {
 }
 
 bool describes_whole_cluster(const Documents& current, const Documents& desired, bool is_complete) {
-  if (desired.kind == Documents::Kind::Groups) {
-    const auto is_group = [](const Tree& one) { return kind_of_object(one).ends_with("Group"); };
-    if (std::ranges::none_of(desired.objects, is_group)) return false;
-    return std::ranges::any_of(desired.objects, is_v2_cluster) ||
-           std::ranges::none_of(current.objects, is_v2_cluster);
-  }
-  // Another main TidbCluster does not add to the current one, so the loader must reject it.
+  // Another main object does not add to the current one, so the loader must reject it.
+  const bool is_v2 = desired.kind == Documents::Kind::Groups;
+  const bool has_v2_cluster = std::ranges::any_of(current.objects, is_v2_cluster);
   const auto is_other_cluster = [&](const Tree& one) {
-    return joined_cluster(one).empty() && counterpart(current, one) == nullptr;
+    const bool is_main = is_v2 ? has_v2_cluster && is_v2_cluster(one) : joined_cluster(one).empty();
+    return is_main && counterpart(current, one) == nullptr;
   };
   if (!is_complete) return std::ranges::any_of(desired.objects, is_other_cluster);
 
+  if (is_v2) {
+    const auto is_group = [](const Tree& one) { return kind_of_object(one).ends_with("Group"); };
+    return std::ranges::any_of(desired.objects, is_group) &&
+           (!has_v2_cluster || std::ranges::any_of(desired.objects, is_v2_cluster));
+  }
   return !std::ranges::all_of(desired.objects, [&](const Tree& part) {
     const std::string joined = joined_cluster(part);
     const auto has = [&](const Documents& side) {

@@ -48,8 +48,8 @@ void select_cluster(Documents& current, Documents& desired, std::string name, st
 
 /// Turns the desired manifests into the objects that exist after `kubectl apply`.
 ///
-/// Manifests that include the Cluster and a group describe the whole cluster, so a group that they
-/// omit is deleted. An omitted TidbCluster stays, unless `is_complete` is set.
+/// A group or a TidbCluster that they omit stays, unless `is_complete` says that they list all
+/// objects that remain.
 void apply_manifests(const Documents& current, Documents& desired, bool is_complete,
                      Diagnostics& errors);
 

@@ -114,6 +114,57 @@ std::vector<doc::Tree> budgets_to_apply(const LoadedCluster& cluster, const Inpu
   return budgets;
 }
 
+bool shows_workloads(const Live& live) {
+  return live.pods_known || std::ranges::any_of(all_sets(live), &LiveSet::seen);
+}
+
+/// Without the pods, the simulation takes the number and the version of the stores from the spec.
+std::string contradicting_stores(const Input& input) {
+  const Live& live = input.live;
+  if (shows_workloads(live) || !live.store_labels_known) return "";
+  const std::vector<SetSpec>& sets = input.desired.of(Component::Tikv);
+  const auto stores = filtered(
+      live.stores, [](const Store& store) { return store.state != StoreState::Tombstone; });
+  if (std::ssize(stores) != total_replicas(sets)) return "PD has another number of stores";
+
+  for (const Store& store : stores) {
+    const auto pod = split_pod_name(store.pod);
+    const SetSpec* set = pod ? find_by(sets, pod->first, &SetSpec::statefulset) : nullptr;
+    if (set == nullptr) continue;
+    const auto running = parse_release(store.version);
+    const auto desired = parse_release(version_in(*set));
+    if (running && desired && *running != *desired)
+      return fmt::format("store {} runs {}", store.id, release_name(*running));
+  }
+  return "";
+}
+
+/// The simulation takes the TLS settings from the spec, unless the operator may hold edits back.
+std::string contradicting_tls(const Loaded& loaded, const Input& input) {
+  for (const LiveSet& set : all_sets(input.live)) {
+    for (const char* key : {"tlsClient", "tlsCluster"}) {
+      if (set.spec.earlier &&
+          set.spec.earlier->pod_template.contains(key) != set.spec.pod_template.contains(key))
+        return fmt::format("StatefulSet {} has another setting of {}", set.statefulset, key);
+    }
+  }
+
+  const auto wants_tls = [](const doc::Tree& object) {
+    return doc::is_true(object.at({"spec", "tlsCluster", "enabled"}));
+  };
+  if (!loaded.source || loaded.desired_documents.objects.empty()) return "";
+  const bool is_wanted = std::ranges::any_of(loaded.desired_documents.objects, wants_tls);
+  for (const doc::Tree& response : loaded.source->responses) {
+    for (const doc::Tree& member : doc::items_of(response.find("members"))) {
+      for (const doc::Tree& url : doc::items_of(member.find("client_urls"))) {
+        if (url.text().starts_with(is_wanted ? "http://" : "https://"))
+          return is_wanted ? "PD does not use TLS" : "PD uses TLS";
+      }
+    }
+  }
+  return "";
+}
+
 }  // namespace
 
 std::string path_prefix(const doc::Tree& object, const ClusterSpec& cluster) {
@@ -138,11 +189,11 @@ engine::EditFacts edit_facts(const LoadedCluster& cluster, const Input& input,
                           .shows_progress = input.live.pods_known};
   facts.admission = engine::admission_of(cluster.inputs, namespace_of_cluster(input));
   facts.workloads = started_workloads(input, planned.outcome.steps, facts.admission);
-  facts.fits_responses =
-      input.live.stores_known && total_replicas(input.desired.of(Component::Tikv)) ==
-                                     std::ranges::count_if(input.live.stores, [](const Store& one) {
-                                       return one.state != StoreState::Tombstone;
-                                     });
+  facts.shows_pods = shows_workloads(input.live) || input.live.store_labels_known;
+  if (planned.outcome.steps.empty()) {
+    facts.contradiction = contradicting_stores(input);
+    if (facts.contradiction.empty()) facts.contradiction = contradicting_tls(cluster.loaded, input);
+  }
   if (plan::Remedy removal = empty_tikv_removal(input); !removal.set.empty())
     facts.follow_up = {.text = std::move(removal.text), .set = std::move(removal.set)};
   if (!cluster.request.wants_proposals) return facts;

@@ -82,6 +82,16 @@ engine::Answer simulate_question(const engine::InputSet& inputs, const engine::R
                     request.question);
 }
 
+/// A group always has a number of replicas, so only its deletion takes that field away.
+bool deletes_group(const plan::Plan& saved) {
+  if (!saved.differences) return false;
+  return std::ranges::any_of(*saved.differences, [](const plan::Difference& difference) {
+    const plan::Change& change = difference.change;
+    return change.path.contains("Group/") && change.path.ends_with(".spec.replicas") &&
+           change.to.is_null();
+  });
+}
+
 }  // namespace
 
 engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
@@ -180,7 +190,12 @@ engine::Answer answer(const engine::InputSet& inputs, const engine::Request& req
       named.options.set("namespace", capture->name_space);
   }
 
-  return engine::judged_answer(inputs, named, "E020", [&](const auto& given, const auto& asked) {
+  // Otherwise the steps that delete an omitted group would seem to be no longer needed.
+  engine::InputSet completed = inputs;
+  if (request.saved != nullptr && !inputs.desired.empty() && deletes_group(*request.saved))
+    completed.is_accepted = true;
+
+  return engine::judged_answer(completed, named, "E020", [&](const auto& given, const auto& asked) {
     return simulate_question(given, asked, options);
   });
 }

@@ -49,6 +49,13 @@ def actions(record):
     return [action for one in record.get("syncs", record.get("passes")) for action in one["actions"]]
 
 
+def deletes_group(record):
+    def groups(side):
+        return {(one["kind"], one["metadata"]["name"]) for one in side if one["kind"].endswith("Group")}
+
+    return isinstance(record["desired"], list) and bool(groups(record["current"]) - groups(record["desired"]))
+
+
 def plan_of(program, record):
     """The plan as JSON. U- blocks become dangers, because the operator goes ahead in spite of them."""
     words = [program, "plan", "--profile", record.get("profile", "v1.6"), "--now", record["now"], "--allow-unsafe", "--stuck-after", "30s",
@@ -64,7 +71,13 @@ def plan_of(program, record):
             path = pathlib.Path(directory) / f"{name}.json"
             documents = value if option != "pd" and isinstance(value, list) else [value]
             path.write_text("\n".join(map(json.dumps, documents)), encoding="utf-8")
-            words += [f"--{option}", path]
+            if option not in ("current", "desired") or not deletes_group(record):
+                words += [f"--{option}", path]
+        # Only in a directory of the plugin does an omitted group count as deleted.
+        if deletes_group(record):
+            index = {"format": 1, "kind": "Cluster", "files": {"current": ["current.json"], "desired": ["desired.json"]}}
+            pathlib.Path(directory, "index.json").write_text(json.dumps(index))
+            words.append(directory)
         run = subprocess.run(words, capture_output=True, text=True, check=False)
     return json.loads(run.stdout) if run.returncode in (0, 3) else {"error": (run.stdout + run.stderr).strip()}
 

@@ -52,9 +52,9 @@ bool lacks_verbatim_field(const Pod& pod, const PodTemplate& wanted) {
          });
 }
 
-/// Something in the pod that its own spec would have made otherwise. The sidecar's image is no such
-/// thing: upgrades change it in place.
-bool contradicts(const Pod& pod, const ClusterSpec& spec, ProcessClass c) {
+}  // namespace
+
+bool contradicts_spec(const Pod& pod, const ClusterSpec& spec, ProcessClass c) {
   const PodTemplate& wanted = spec.of(c).pod;
   // Kubernetes may add selectors and requests, so only those that the template sets are compared.
   if (!std::ranges::includes(pod.node_selector, wanted.node_selector) ||
@@ -73,6 +73,8 @@ bool contradicts(const Pod& pod, const ClusterSpec& spec, ProcessClass c) {
     return is_default && now.name == kMainName && now.image != spec.main_image;
   });
 }
+
+namespace {
 
 /// What the parts of a pod say in which two specs differ.
 class Testimony {
@@ -223,7 +225,7 @@ bool differs(const World& world, const Member& group, bool shape_differs) {
   // Admission webhooks may rewrite any field. If the operator has reconciled this spec, its
   // verdict counts, because it compares only the hash that it wrote.
   if (!shape_differs && world.snapshot->status.is_reconciled) return is_carried;
-  if (contradicts(pod, world.spec, group.process_class)) return true;
+  if (contradicts_spec(pod, world.spec, group.process_class)) return true;
   if (!shape_differs) return is_carried;
   return !is_as_wished(group, old, world.spec);
 }

@@ -155,4 +155,8 @@ std::string deletion_variable(const ClusterSpec& spec);
 /// What the group's pod reports for that variable, as a name of a zone. Empty if it reports none.
 std::string deletion_zone(const World& world, const Member& group);
 
+/// Whether the pod has something that the spec would have made otherwise. The sidecar's image does
+/// not count, because upgrades change it in place.
+bool contradicts_spec(const Pod& pod, const ClusterSpec& spec, ProcessClass c);
+
 }  // namespace ballast::fdb
