@@ -19,6 +19,7 @@
 
 #include "cli/scan.hpp"
 #include "core/contains.hpp"
+#include "core/find.hpp"
 #include "core/input.hpp"
 #include "core/portable.hpp"
 #include "core/strings.hpp"
@@ -478,16 +479,37 @@ std::size_t most_slips(std::string_view name) {
   return letters < 4 ? 0 : letters < 7 ? 1 : 2;
 }
 
-/// A default must never turn a dry run into one that changes a cluster, or print a password.
-Result<std::vector<Setting>> without_dangers(std::vector<Setting> settings) {
-  static const std::map<std::string, std::string> kSpellings = {{"exec", "-X"},
-                                                                {"show-values", "--show-values"}};
-  for (const Setting& setting : settings) {
-    if (kSpellings.contains(setting.name) && setting.values != std::vector<std::string>{"false"})
+struct CommandLineOnly {
+  std::string_view name;
+  std::string_view spelling;
+  bool is_error = true;  ///< false if stored configurations have it, because these must still open
+};
+
+/// A default must never change a cluster, print a password, or hide a problem of a cluster.
+constexpr auto kCommandLineOnly = std::to_array<CommandLineOnly>({
+    {.name = "exec", .spelling = "-X"},
+    {.name = "show-values", .spelling = "--show-values"},
+    {.name = "assume-healthy", .spelling = "--assume-healthy", .is_error = false},
+});
+
+Result<std::vector<Setting>> without_dangers(std::vector<Setting> settings,
+                                             std::vector<std::string>& notes) {
+  std::vector<Setting> kept;
+  for (Setting& setting : settings) {
+    const CommandLineOnly* option = find_by(kCommandLineOnly, setting.name, &CommandLineOnly::name);
+    if (option == nullptr || setting.values == std::vector<std::string>{"false"}) {
+      kept.push_back(std::move(setting));
+    } else if (option->is_error) {
       return fail(fmt::format("{}: {} cannot be a default; pass {} on the command line",
-                              setting.origin, setting.name, kSpellings.at(setting.name)));
+                              setting.origin, setting.name, option->spelling));
+    } else {
+      notes.push_back(fmt::format(
+          "warning: {}: {} is ignored, because it cannot be a default; remove it, and pass {} on "
+          "the command line when you need it",
+          setting.origin, setting.name, option->spelling));
+    }
   }
-  return settings;
+  return kept;
 }
 
 }  // namespace
@@ -511,7 +533,8 @@ std::vector<std::string> misspelt_variables(const std::vector<Option>& table) {
 }
 
 Result<std::vector<Setting>> site_settings(const Usage& usage, const std::vector<Option>& table,
-                                           const std::optional<std::string>& config_file) {
+                                           const std::optional<std::string>& config_file,
+                                           std::vector<std::string>& notes) {
   std::vector<Option> own;
   std::ranges::remove_copy_if(table, std::back_inserter(own),
                               [](const Option& option) { return is_generic(option.name); });
@@ -524,13 +547,13 @@ Result<std::vector<Setting>> site_settings(const Usage& usage, const std::vector
     settings.push_back({option.name, items.value_or(std::vector<std::string>{value}), variable});
   }
   const auto file = site_file(config_file);
-  if (!file) return without_dangers(std::move(settings));
+  if (!file) return without_dangers(std::move(settings), notes);
   const auto text = read_input(*file, InvalidBytes::Keep);
   if (!text) return fail(text.error());
   auto from_file = read_site_settings(*text, *file, usage, own);
   if (!from_file) return fail(from_file.error());
   std::ranges::move(*from_file, std::back_inserter(settings));
-  return without_dangers(std::move(settings));
+  return without_dangers(std::move(settings), notes);
 }
 
 }  // namespace ballast::cli

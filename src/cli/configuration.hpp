@@ -63,9 +63,10 @@ Result<std::vector<Setting>> chosen_settings(const std::vector<Option>& table,
 
 /// The settings of the environment, then those of the file. `config_file` is what --config gives.
 /// Options that every tool has (--help, --version, --config, ...) are read from neither. An error
-/// where a named file cannot be read.
+/// where a named file cannot be read. `notes` gets a line for each setting that is ignored.
 Result<std::vector<Setting>> site_settings(const Usage& usage, const std::vector<Option>& table,
-                                           const std::optional<std::string>& config_file);
+                                           const std::optional<std::string>& config_file,
+                                           std::vector<std::string>& notes);
 
 /// Variables BALLAST_NAME that this tool does not read and whose name is near to one that it does,
 /// a line each. What is near to none may be meant for another tool.

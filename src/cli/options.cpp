@@ -149,7 +149,7 @@ Status apply_site(const Usage& usage, const std::vector<Option>& table, const Sc
     return fail(Error{fmt::format("{}: {}\n", usage.tool, to_string(error)), {}, error.fault});
   };
   std::vector<Setting> settings = line_settings(scan);
-  const auto site = site_settings(usage, table, config_file_of(scan));
+  const auto site = site_settings(usage, table, config_file_of(scan), notes);
   if (!site) return told(site.error());
   const auto option_of = [&](const Setting& setting) {
     return std::ranges::find(table, setting.name, key_of);

@@ -112,6 +112,7 @@ class PluginRun {
         streams_(streams) {}
 
   Result<int> run() {
+    if (options_.is_roll() && options_.question.empty()) print_option_notes();
     if (options_.is_roll()) return run_roll(options_, [this] { return pool(); }, client_, streams_);
     if (Status read = read_clusters(); !read) return fail(read.error());
     if (captures_.empty() && options_.wants_one_cluster() && options_.selects_by_node())
@@ -144,6 +145,7 @@ class PluginRun {
       const int failed = cli::report_failure(streams_, kTool, {cause, {}}, false);
       return status == cli::kBlocked ? status : failed;
     }
+    print_option_notes();
     warn_of_unwritten_files();
     return report_rows(options_, std::move(rows_), status, streams_);
   }
@@ -394,6 +396,17 @@ class PluginRun {
     row.kind = capture.kind;
     row.is_touched = capture.is_touched;
     row.accepted = capture.accepted;
+  }
+
+  /// With a single cluster, its planner prints these remarks about ignored options and defaults.
+  void print_option_notes() {
+    std::vector<std::string> notes;
+    for (const Operator owner : {Operator::Fdb, Operator::TidbV1}) {
+      const auto call = options_.planners.call(owner);
+      if (!call) continue;
+      for (const std::string& note : call->parsed.notes) append_once(notes, note);
+    }
+    for (const std::string& note : notes) streams_.err(fmt::format("{}: {}\n", kTool, note));
   }
 
   /// Prints the plan or the report of the only cluster, as its planner would.
