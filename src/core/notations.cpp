@@ -7,6 +7,7 @@
 #include "core/find.hpp"
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 
 namespace ballast {
 
@@ -62,12 +63,30 @@ std::optional<VersionParts> split_version(std::string_view text) {
 }
 
 ImageName split_image_name(std::string_view image) {
-  const std::size_t at = image.find('@');
-  const std::string_view digest = at == std::string_view::npos ? "" : image.substr(at + 1);
-  image = image.substr(0, at);
-  const std::size_t last = image.find_last_of(":/");
-  if (last == std::string_view::npos || image[last] == '/') return {image, std::nullopt, digest};
-  return {image.substr(0, last), image.substr(last + 1), digest};
+  constexpr std::size_t kNone = std::string_view::npos;
+  // A deployer may still substitute the digest, and the gate has a placeholder for it then.
+  const auto is_digest = [](std::string_view text) {
+    const bool is_hash =
+        contains(split("sha256 sha384 sha512", ' '), text.substr(0, text.find(':')));
+    return !contains(text, '/') && (is_hash || text.starts_with('$') || has_stand_in(text));
+  };
+
+  ImageName name;
+  if (const std::size_t at = image.rfind('@'); at != kNone && is_digest(image.substr(at + 1))) {
+    name.digest = image.substr(at + 1);
+    image = image.substr(0, at);
+  }
+  // A password can have any character, so it ends only at the last separator.
+  if (const std::size_t at = image.rfind('@'); at != kNone) {
+    name.credentials = image.substr(0, at + 1);
+    image.remove_prefix(at + 1);
+  }
+  if (const std::size_t last = image.find_last_of(":/"); last != kNone && image[last] == ':') {
+    name.tag = image.substr(last + 1);
+    image = image.substr(0, last);
+  }
+  name.repository = image;
+  return name;
 }
 
 }  // namespace ballast

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <optional>
+#include <string>
 #include <string_view>
 
 namespace ballast {
@@ -31,11 +32,16 @@ inline std::string_view without_brackets(std::string_view host) {
   return has_brackets ? host.substr(1, host.size() - 2) : host;
 }
 
-/// The parts of REPOSITORY[:TAG][@DIGEST]. They point into the text.
+/// The parts of [CREDENTIALS@]REPOSITORY[:TAG][@DIGEST]. They point into the text.
 struct ImageName {
   std::string_view repository;  ///< with the registry and its port
   std::optional<std::string_view> tag;
   std::string_view digest;
+  /// USER:PASSWORD@, with its last character. No runtime accepts it, but people try it.
+  std::string_view credentials;
+
+  /// All that precedes the tag.
+  [[nodiscard]] std::string untagged() const { return std::string(credentials).append(repository); }
 };
 
 ImageName split_image_name(std::string_view image);

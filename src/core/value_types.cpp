@@ -57,8 +57,10 @@ bool has_only(std::string_view text, std::string_view punctuation) {
 
 bool is_image_name(std::string_view text) {
   const ImageName image = split_image_name(text);
-  return has_only(image.repository, "./:_-") && has_only(image.tag.value_or(""), "._-") &&
-         !matches_glob("*://*", text) && (!contains(text, '@') || matches_glob("*@sha256:*", text));
+  return image.credentials.empty() && has_only(image.repository, "./:_-") &&
+         has_only(image.tag.value_or(""), "._-") && !matches_glob("*://*", text) &&
+         (image.digest.empty() ||
+          (matches_glob("sha???:*", image.digest) && has_only(image.digest, ":")));
 }
 
 /// A certificate is public, unlike a key that a file may have beside it.
@@ -183,6 +185,21 @@ bool is_quotable(std::string_view text) {
 
 std::string quoted_value(std::string_view text, std::string_view instead) {
   return is_quotable(text) ? quoted(text) : std::string(instead);
+}
+
+bool has_credentials(std::string_view image) {
+  return !split_image_name(image).credentials.empty();
+}
+
+std::string shown_image(std::string_view image) {
+  const std::size_t hidden = split_image_name(image).credentials.size();
+  return hidden == 0 ? std::string(image) : fmt::format("{}@{}", kNotShown, image.substr(hidden));
+}
+
+Value classified_image(Value image) {
+  auto* text = image.get<std::string>();
+  if (text != nullptr && has_credentials(*text)) return FreeText(std::move(*text));
+  return image;
 }
 
 std::string name_in_path(std::string_view name) {

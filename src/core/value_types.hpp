@@ -47,6 +47,14 @@ inline constexpr std::string_view kNotShown = "(not shown)";
 bool is_quotable(std::string_view text);
 /// The text in quotes if it is quotable, and else `instead`.
 std::string quoted_value(std::string_view text, std::string_view instead = "a string");
+
+/// Whether the name of an image starts with USER:PASSWORD@.
+bool has_credentials(std::string_view image);
+/// The name of an image for a message, a table or a fingerprint, without its credentials.
+std::string shown_image(std::string_view image);
+/// The name of an image for a change. It is a FreeText if it has credentials.
+Value classified_image(Value image);
+
 /// The name of a list item for its path. A habit from Docker puts NAME=VALUE into that of a
 /// variable.
 std::string name_in_path(std::string_view name);

@@ -67,8 +67,8 @@ Tree application_edits(const Tree& settings) {
                 return Tree::string(std::string(part));
               };
               return Tree::map(
-                  {{"name", word(split_image_name(text.substr(0, text.find('='))).repository)},
-                   {"newName", word(image.repository)},
+                  {{"name", word(split_image_name(text.substr(0, text.find('='))).untagged())},
+                   {"newName", word(image.untagged())},
                    {"newTag", word(image.tag.value_or(""))},
                    {"digest", word(image.digest)}});
             }));

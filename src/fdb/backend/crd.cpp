@@ -238,7 +238,7 @@ void check_operator_limits(const doc::Tree& spec, const ReadContext& context) {
           if (!has_port || (name != "foundationdb" && name != "foundationdb-kubernetes-sidecar"))
             continue;
           errors.add("F011", path + ".image",
-                     quoted(image) +
+                     quoted(shown_image(image)) +
                          ": the operator mistakes the registry port for a tag; set this image as "
                          "baseImage in imageConfigs instead",
                      container.find("image")->place());

@@ -121,9 +121,10 @@ void check_images(const MapReader& spec) {
     for (const MapReader& container : spec.children(list)) {
       if (!container.string("name").starts_with("foundationdb")) continue;
       const std::string image = container.string("image");
-      if (split_image_name(image).repository == image) continue;
+      if (const ImageName name = split_image_name(image); !name.tag && name.digest.empty())
+        continue;
       spec.complain("F011", container.value("image"), list + ".image",
-                    quoted(image) + ": expected an image without a tag");
+                    quoted(shown_image(image)) + ": expected an image without a tag");
     }
   }
 }

@@ -610,7 +610,7 @@ class DifferenceReview {
         if (change.kind == plan::ChangeKind::Configuration)
           change = {"spec." + change.path, change.from, change.to};
         const auto repository = [](const Value& image) {
-          return image.is_string() ? operators::image_repository(*image.get<std::string>()) : "";
+          return operators::image_repository(text_for_parsing(image));
         };
         const bool is_other_image = change.kind == plan::ChangeKind::Image && !edits_images &&
                                     repository(change.from) != repository(change.to);

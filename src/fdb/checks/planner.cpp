@@ -13,6 +13,7 @@
 #include "core/find.hpp"
 #include "core/sha256.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "fdb/checks/conditions.hpp"
 #include "fdb/checks/margins.hpp"
 #include "fdb/checks/replay.hpp"
@@ -286,7 +287,7 @@ std::string fingerprint(const Cluster& snapshot, const ClusterSpec& desired) {
       print.hide(pod_shape(spec, class_at(i)));
       for (const std::string& parameter : settings.custom_parameters) print.hide(parameter);
     }
-    print.line(fmt::format("{} {} {} {}", to_string(spec.version), spec.main_image,
+    print.line(fmt::format("{} {} {} {}", to_string(spec.version), shown_image(spec.main_image),
                            spec.routing.headless_service, spec.routing.dns_in_cluster_file));
     print.hide(spec.routing.dns_domain);
     print.line(configure_text(normalised_configuration(spec), false));

@@ -402,7 +402,7 @@ void LiveSecrets::add_value(const std::string& field, const std::string& text) {
   if (field == kKeyField || repo::is_one_of(field, "name seedConnectionString") ||
       field.starts_with("processGroupsToRemove") || text.starts_with("pingcap/"))
     return;
-  add_secret(field, field == "image" ? std::string(split_image_name(text).repository) : text);
+  add_secret(field, field == "image" ? split_image_name(text).untagged() : text);
 }
 
 void LiveSecrets::add_secret(const std::string& field, const std::string& text) {

@@ -14,6 +14,7 @@
 #include "core/find.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
+#include "core/value_types.hpp"
 #include "kube/quantity.hpp"
 #include "operators/rules/diff.hpp"
 
@@ -230,11 +231,12 @@ void malformed_image(const DatabasePod& pod, RuleFindings& found) {
     // Only the registry and the tag can have capital letters.
     const std::string_view path = repository.substr(repository.find('/') + 1);
     // A deployer may still substitute a variable.
-    if (contains(image, '$') || (lower_case(path) == path && !contains(path, ':') &&
-                                 !image.ends_with(':') && !path.starts_with('/')))
+    if (contains(image, '$') ||
+        (!has_credentials(image) && lower_case(path) == path && !contains(path, ':') &&
+         !image.ends_with(':') && !path.starts_with('/')))
       continue;
     found.add(fmt::format("{} is not a valid name of an image, so its container does not start",
-                          ballast::quoted(image)));
+                          ballast::quoted(shown_image(image))));
   }
 }
 

@@ -6,6 +6,7 @@
 
 #include "core/find.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "doc/access.hpp"
 #include "operators/input/evidence.hpp"
 #include "tidb/backend/live_builder.hpp"
@@ -313,7 +314,7 @@ bool is_superseded(const KubeStatefulSet& kube, const SetStatus& status, bool st
     say(fmt::format("at {} replicas", kube.replicas),
         fmt::format("at {} replicas", *status.replicas));
   } else if (differ(kube.status.image, status.image)) {
-    say("at " + kube.status.image, "at " + status.image);
+    say("at " + shown_image(kube.status.image), "at " + shown_image(status.image));
   } else if (differ(kube.status.update_revision, status.update_revision)) {
     say("at revision " + kube.status.update_revision, "at revision " + status.update_revision);
   } else if (differ(generation(kube.status), generation(status))) {

@@ -8,6 +8,7 @@
 #include "core/contains.hpp"
 #include "core/find.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "kube/quantity.hpp"
 #include "kube/volume_binder.hpp"
 #include "tidb/checks/remedies.hpp"
@@ -128,6 +129,7 @@ std::vector<std::string> old_values(const BlockedSet& at, const SetSpec& now, co
     keys.push_back(at.assignment(name, value));
   };
   for (const std::string& field : restart_fields(now, spec)) {
+    if (field == "image" && has_credentials(now.image)) return {};
     if (field == "image" && spec.has_base_image) {
       const auto tag = image_tag(now.image);
       if (!tag) return {};

@@ -18,6 +18,7 @@
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
+#include "core/value_types.hpp"
 #include "kube/volume_binder.hpp"
 #include "tidb/backend/canonical.hpp"
 #include "tidb/backend/fields.hpp"
@@ -316,7 +317,8 @@ void untried_image(const SetEdit& edit, RuleFindings& found) {
           : parse_version(version).has_value();
   if (!(is_release && has_official_image(spec)) &&
       std::ranges::none_of(live.of(spec.component), runs_with))
-    found.add(fmt::format("the pods of {} start with the image {}", spec.statefulset, spec.image));
+    found.add(fmt::format("the pods of {} start with the image {}", spec.statefulset,
+                          shown_image(spec.image)));
 }
 
 void new_time_zone(const SetEdit& edit, RuleFindings& found) {

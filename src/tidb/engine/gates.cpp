@@ -13,6 +13,7 @@
 #include "core/contains.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
+#include "core/value_types.hpp"
 #include "kube/object.hpp"
 #include "operators/plan/kube_gates.hpp"
 #include "plan/gate.hpp"
@@ -286,11 +287,12 @@ class GateWriter {
     return set == nullptr ? std::string() : set->update_revision;
   }
 
-  /// The new image, if the step's set gets one.
+  /// The new image, if the step's set gets one that a command may have.
   [[nodiscard]] std::string new_image(const Line& step) const {
     const LiveSet* set = live_.find(*step.component, step.set);
     const SetSpec* spec = input_.desired.find(*step.component, step.set);
-    return set == nullptr || spec == nullptr || set->spec.image == spec->image ? "" : spec->image;
+    if (set == nullptr || spec == nullptr || has_credentials(spec->image)) return "";
+    return set->spec.image == spec->image ? "" : spec->image;
   }
 
   /// Without a known revision or a new image, only the restarts that follow show the change.

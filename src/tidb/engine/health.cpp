@@ -219,12 +219,13 @@ DataTable sets_table(const Input& input) {
       ready = std::ranges::count_if(live->pods, &LivePod::ready);
     const LiveSet none;
     const LiveSet& running = live == nullptr ? none : *live;
-    table.rows.push_back(
-        {name_of(c), name, known.statefulset, wished,
-         wished + (counts ? running.failover_pods(input.options.profile) : 0), running.replicas,
-         ready, value_or_null(running.updated_replicas), value_or_null(running.partition),
-         text(running.current_revision), text(running.update_revision),
-         text(live == nullptr ? known.image : live->spec.image), text(known.config_map)});
+    table.rows.push_back({name_of(c), name, known.statefulset, wished,
+                          wished + (counts ? running.failover_pods(input.options.profile) : 0),
+                          running.replicas, ready, value_or_null(running.updated_replicas),
+                          value_or_null(running.partition), text(running.current_revision),
+                          text(running.update_revision),
+                          text(shown_image(live == nullptr ? known.image : live->spec.image)),
+                          text(known.config_map)});
   }
   return table;
 }

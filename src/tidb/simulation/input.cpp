@@ -21,6 +21,7 @@
 #include "core/value_types.hpp"
 #include "doc/toml.hpp"
 #include "kube/quantity.hpp"
+#include "operators/plan/change_values.hpp"
 #include "report/verdict/system_table.hpp"
 
 namespace ballast::tidb {
@@ -223,14 +224,6 @@ std::vector<std::vector<std::uint16_t>> common_lengths(const Lines& now, const L
 
 std::string top_of(const std::string& path) { return path.substr(0, path.find_first_of(".[")); }
 
-/// A line of a configuration is shown if it is a header or a typed setting, without a comment.
-Value line_value(const std::string& path, const std::string& line) {
-  const auto setting =
-      path.ends_with(".config") && !contains(line, '#') ? doc::parse_toml(line) : fail("");
-  return setting && !has_free_text(classified(path, setting->to_value())) ? Value(line)
-                                                                          : FreeText(line);
-}
-
 /// SetSpec::shown has only texts, but in a configuration, a long number is no free text.
 Value shown_value(const SetSpec& set, const std::string& field, const std::string& path,
                   const std::optional<std::string>& text) {
@@ -281,8 +274,8 @@ void diff_lines(const std::string& path, const Lines& now, const Lines& then,
                           {},
                           plan::ChangeKind::Line,
                           path};
-      if (k < gone.size()) change.from = line_value(path, gone[k]);
-      if (k < come.size()) change.to = line_value(path, come[k]);
+      if (k < gone.size()) change.from = operators::line_value(path, gone[k]);
+      if (k < come.size()) change.to = operators::line_value(path, come[k]);
       into.push_back(std::move(change));
     }
   }

@@ -33,4 +33,19 @@ TEST_CASE("split_image_name takes neither a port nor a digest for the tag") {
   CHECK_FALSE(split_image_name("registry:5000/tikv@sha256:ab").tag.has_value());
 }
 
+TEST_CASE("split_image_name takes no part of the credentials for the name") {
+  for (const std::string credentials : {"robot:secret@", "robot:a/b@c:d@", "token@"}) {
+    for (const std::string digest : {"", "@sha256:ab"}) {
+      const std::string image = credentials + "registry:5000/tikv:v8.5.2" + digest;
+      const ImageName name = split_image_name(image);
+      CHECK(name.credentials == credentials);
+      CHECK(name.repository == "registry:5000/tikv");
+      CHECK(name.tag == "v8.5.2");
+    }
+  }
+  CHECK_FALSE(split_image_name("robot:secret@registry/tikv").tag.has_value());
+  CHECK(split_image_name("pingcap/tikv@sha256").credentials.empty());
+  CHECK(split_image_name("pingcap/tikv:v8.5.2@${DIGEST}").credentials.empty());
+}
+
 }  // namespace ballast

@@ -15,6 +15,7 @@
 #include "fdb/simulation/operator/pods.hpp"
 #include "fdb/simulation/operator/reconcilers.hpp"
 #include "fdb/simulation/operator/spread.hpp"
+#include "operators/plan/change_values.hpp"
 
 namespace ballast::fdb {
 
@@ -207,8 +208,8 @@ std::vector<std::string> sections(const World& world, const std::string& key) {
         CommandEnvironment environment;
         environment.process = process;
         if (image == ImageType::Split) environment.number = std::to_string(process);
-        const std::string command =
-            joined(start_arguments(inputs, c, image, density, environment), " ", shown_argument);
+        const std::string command = joined(start_arguments(inputs, c, image, density, environment),
+                                           " ", operators::shown_argument);
         list.push_back(density > 1 ? fmt::format("{} [fdbserver.{}]: {}", key, process, command)
                                    : key + ": " + command);
       }

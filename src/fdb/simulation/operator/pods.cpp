@@ -24,6 +24,7 @@
 #include "fdb/simulation/operator/pod_settings.hpp"
 #include "fdb/simulation/operator/pods.hpp"
 #include "fdb/simulation/world.hpp"
+#include "operators/plan/change_values.hpp"
 
 namespace ballast::fdb {
 
@@ -423,29 +424,6 @@ void compare_texts(Changes& changes, plan::Change whole, const std::string& pref
   record_change(changes, std::move(whole));
 }
 
-/// The field of the manifest that the values can come from. None if the operator makes them up.
-std::optional<std::string> field_of_values(const plan::Change& change) {
-  using Kind = plan::ChangeKind;
-  static const auto kOwnArguments = split(
-      "cluster_file datadir listen_address locality_data_hall locality_dcid locality_dns_name "
-      "locality_instance_id locality_machineid locality_process_id locality_zoneid logdir loggroup "
-      "public_address seed_cluster_file",
-      ' ');
-  switch (change.kind) {
-    case Kind::Field:
-      return change.path;
-    case Kind::File:
-      if (change.owner == "cluster-file") return std::nullopt;
-      return change.owner;
-    case Kind::Argument:
-    case Kind::FileArgument:
-      if (contains(kOwnArguments, change.key)) return std::nullopt;
-      return "customParameters." + change.key;
-    default:
-      return std::nullopt;
-  }
-}
-
 }  // namespace
 
 std::vector<PodSetting> pod_settings(const ClusterSpec& spec) {
@@ -470,23 +448,8 @@ std::vector<PodSetting> pod_settings(const ClusterSpec& spec) {
 }
 
 void record_change(Changes& changes, plan::Change change) {
-  if (change.from == change.to) return;
-  if (const auto field = field_of_values(change)) {
-    change.from = classified(*field, std::move(change.from));
-    change.to = classified(*field, std::move(change.to));
-  }
-  append_once(changes, std::move(change));
-}
-
-std::string shown_argument(const std::string& argument) {
-  const std::size_t start = std::min(argument.find_first_not_of('-'), argument.size());
-  const std::size_t end = std::min(argument.find_first_of("=: "), argument.size());
-  const auto field = field_of_values(
-      {"", {}, {}, plan::ChangeKind::Argument, "", argument.substr(start, end - start)});
-  if (!field || end == argument.size() ||
-      is_typed_value(*field, trimmed(argument.substr(end), "= ")))
-    return argument;
-  return argument.substr(0, end + 1).append(kNotShown);
+  if (change.from != change.to)
+    append_once(changes, operators::classified_change(std::move(change)));
 }
 
 void add_change(Changes& changes, std::string path, Value from, Value to) {

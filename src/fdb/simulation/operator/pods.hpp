@@ -104,8 +104,6 @@ GroupTable group_table(const World& world);
 
 /// Adds the change unless its values are equal, or the list has it.
 void record_change(Changes& changes, plan::Change change);
-/// An argument of fdbserver, without its value if that may be a password.
-std::string shown_argument(const std::string& argument);
 
 /// For an image that the operator derives from the spec.
 plan::Change image_change(std::string_view container, Value from, Value to);

@@ -6,6 +6,7 @@
 
 #include "core/contains.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "tidb/simulation/input.hpp"
 #include "tidb/simulation/v1/engine.hpp"
 
@@ -95,8 +96,11 @@ bool Scaler::create_set(const SetSpec& spec) {
                     fmt::format("replicas {}", pods.size()));
   step.count = std::ssize(pods);
   if (!resumes) {
-    step.changes = {
-        {"image", {}, spec.image, plan::ChangeKind::Image, std::string(name_of(component_))}};
+    step.changes = {{"image",
+                     {},
+                     classified_image(spec.image),
+                     plan::ChangeKind::Image,
+                     std::string(name_of(component_))}};
   } else if (const SetSpec* before =
                  input_.current ? input_.current->find(component_, spec.name) : nullptr) {
     step.changes = template_changes(*before, spec, input_.desired.form);
