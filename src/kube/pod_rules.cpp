@@ -163,6 +163,7 @@ void read_pod_volumes(const Tree& spec, PodRules& pod) {
   for (const Tree& volume : items_of(spec.find("volumes"))) {
     const std::string claim = text_at(volume, {"persistentVolumeClaim", "claimName"});
     if (!claim.empty()) pod.claims.push_back({claim});
+    if (doc::value_at(volume, {"emptyDir"}).is_map()) pod.has_empty_dir = true;
     for (const char* type :
          {"ephemeral", "awsElasticBlockStore", "gcePersistentDisk", "iscsi", "rbd"}) {
       if (volume.find(type) != nullptr) pod.unchecked.push_back(fmt::format("{} volumes", type));

@@ -121,6 +121,7 @@ struct PodRules {
   Preferences preferences{};
   /// For each request that a default has raised, the name of the LimitRange.
   std::map<std::string, std::string> defaulted_by{};
+  bool has_empty_dir = false;  ///< an eviction deletes the data in such a volume
 };
 using PodPointer = std::shared_ptr<const PodRules>;
 

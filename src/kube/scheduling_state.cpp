@@ -120,7 +120,7 @@ Pod:
      containers: &container {name, image, restartPolicy, ports, resources: {requests}},
      initContainers: *container,
      volumes: {persistentVolumeClaim, ephemeral, awsElasticBlockStore, gcePersistentDisk,
-               iscsi: {lun}, rbd: {image}}}
+               iscsi: {lun}, rbd: {image}, emptyDir: {medium}}}
   status: {phase, nominatedNodeName, conditions: {type, status, lastTransitionTime}}
 Deployment:
   spec: {replicas, selector, template: {metadata: {labels}, spec: *pod}}

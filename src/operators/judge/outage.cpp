@@ -277,6 +277,30 @@ plan::Warning bare_pod_warning(const std::vector<std::string>& pods) {
           {}};
 }
 
+void warn_of_empty_dirs(const Pool& pool, const NameSet& nodes, plan::Plan& plan) {
+  // The operators keep only logs and binaries in such volumes.
+  const NameSet owned = pods_of_databases(pool);
+  std::vector<std::string> pods;
+  for (const kube::PodPointer& pod : pool.objects.pods) {
+    std::string name = pod->name_space + "/" + pod->name;
+    if (pod->has_empty_dir && nodes.contains(pod->node) && kube::is_drained(*pod) &&
+        !is_database_pod(*pod) && !owned.contains(name))
+      pods.push_back(std::move(name));
+  }
+  if (pods.empty()) return;
+  std::ranges::sort(pods);
+
+  constexpr std::size_t kMostInSummary = 3;
+  const std::string first = listed(pods, kMostInSummary);
+  plan.warnings.push_back({"W-EMPTYDIR",
+                           plan::Severity::Warning,
+                           "draining deletes the emptyDir volumes of " + first,
+                           {},
+                           {}});
+  if (const std::string all = listed(pods, pods.size()); all != first)
+    plan.notes.push_back({"N-EMPTYDIR-PODS", "these pods lose their emptyDir volumes: " + all});
+}
+
 plan::Plan plan_drain(Pool pool, const NameSet& nodes, bool allows_unsafe) {
   assert(pool.databases.size() == 1);
   JudgedOutage judged =
@@ -292,6 +316,7 @@ plan::Plan plan_drain(Pool pool, const NameSet& nodes, bool allows_unsafe) {
            only.facts.pods.contains(pod.substr(pod.find('/') + 1));
   });
   if (!bare.empty()) drain.warnings.push_back(bare_pod_warning(bare));
+  if (!drain.steps.empty()) warn_of_empty_dirs(pool, nodes, drain);
   if (!judged.of_nodes && judged.of_pods.empty()) return drain;
 
   if (drain.result == plan::Outcome::NoChange) {

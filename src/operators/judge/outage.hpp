@@ -108,6 +108,8 @@ CodedText moved_pods_note(const std::map<std::string, std::string>& pods);
 /// NAMESPACE/NAME.
 std::vector<std::string> bare_pods(const kube::SchedulingState& objects, const NameSet& nodes);
 plan::Warning bare_pod_warning(const std::vector<std::string>& pods);
+/// Names the pods of other applications whose emptyDir volumes a drain of the nodes deletes.
+void warn_of_empty_dirs(const Pool& pool, const NameSet& nodes, plan::Plan& plan);
 
 /// The temporary drain of the pool's only database.
 plan::Plan plan_drain(Pool pool, const NameSet& nodes, bool allows_unsafe);

@@ -29,6 +29,15 @@ NameSet known_nodes(const Pool& pool) {
   return nodes;
 }
 
+NameSet pods_of_databases(const Pool& pool) {
+  NameSet owned;
+  for (const auto& database : pool.databases) {
+    const DatabaseFacts& facts = database->facts();
+    for (const auto& pod : facts.pods) owned.insert(facts.name_space + "/" + pod.first);
+  }
+  return owned;
+}
+
 Pool pool_of(std::unique_ptr<PoolDatabase> database, const kube::SchedulingState* objects) {
   Pool pool;
   pool.databases.push_back(std::move(database));

@@ -92,6 +92,8 @@ struct Pool {
 
 NameSet common_nodes(const NameSet& a, const NameSet& b);
 
+/// As NAMESPACE/NAME.
+NameSet pods_of_databases(const Pool& pool);
 /// Without a list of nodes, those of the pods.
 NameSet known_nodes(const Pool& pool);
 /// The nodes that `names` and the label selector leave. Fails if that is none, or if a name is not

@@ -28,16 +28,6 @@ bool passes_by_itself(const report::Check& check) {
 
 std::string qualified_pod(const kube::PodRules& pod) { return pod.name_space + "/" + pod.name; }
 
-/// As NAMESPACE/NAME.
-NameSet pods_of_databases(const Pool& pool) {
-  NameSet owned;
-  for (const auto& database : pool.databases) {
-    const DatabaseFacts& facts = database->facts();
-    for (const auto& pod : facts.pods) owned.insert(facts.name_space + "/" + pod.first);
-  }
-  return owned;
-}
-
 /// Whether the condition says no more than that the `evicted` pods are down.
 bool follows_from(const NameSet& evicted, const judge::Condition& condition) {
   using judge::Kind;
@@ -378,6 +368,7 @@ void RollFindings::finish(const Pool& pool, const NameSet& selected, const NameS
   }
   add_other_pods(pool, nodes);
   add_local_volumes(pool, nodes);
+  warn_of_empty_dirs(pool, nodes, plan_);
   if (!moved_.empty()) plan_.notes.push_back(moved_pods_note(moved_));
   add_failures(pool, selected);
   add_inventory(pool, selected, affected);
