@@ -78,6 +78,7 @@ Result<operators::Pool> saved_database(const plan::Plan& saved, const cli::Given
   engine::Request request = planner->repeated_request(false);
   request.question = engine::JoinPool();
   request.mode.allow_unsafe = saved.options.find("allow_unsafe") != nullptr;
+  request.mode.assume_healthy = saved.options.find("assume_healthy") != nullptr;
   engine::Answer answer = planner->ask(request);
   if (!answer) return fail(joined_errors(answer.error()));
   return std::move(answer->pool).value();

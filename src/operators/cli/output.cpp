@@ -9,6 +9,7 @@
 #include "operators/cli/health.hpp"
 #include "operators/cli/metrics_file.hpp"
 #include "operators/cli/state_directory.hpp"
+#include "operators/engine/waiver.hpp"
 #include "report/formats.hpp"
 #include "report/text/text.hpp"
 #include "report/text/words.hpp"
@@ -67,6 +68,11 @@ void tell_dangers(std::string_view tool, BriefDetail detail, const plan::Plan& p
     if (warning.severity != plan::Severity::Danger && only_dangers) continue;
     streams.err(fmt::format("{}: {}: {}: {}\n", tool, to_string(warning.severity), warning.code,
                             warning.text));
+  }
+  // This assumption can stand for a danger or a block.
+  for (const CodedText& assumed : plan.assumptions) {
+    if (assumed.code == engine::kHealthWaived)
+      streams.err(fmt::format("{}: assumed: {}: {}\n", tool, assumed.code, assumed.text));
   }
   if (!is_verbose) return;
   for (const plan::Step& step : plan.steps) {

@@ -10,6 +10,7 @@
 #include "operators/engine/procedure.hpp"
 #include "operators/engine/quotas.hpp"
 #include "operators/engine/recheck.hpp"
+#include "operators/engine/waiver.hpp"
 #include "operators/input/evidence.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/verdict.hpp"
@@ -183,8 +184,11 @@ std::vector<std::string> unused_warnings(const InputSet& inputs) {
 
 Answer judged_answer(InputSet inputs, Request request, std::string_view usage_code,
                      const Simulator& simulate) {
+  const Simulator with_waiver = [&](const InputSet& given, const Request& asked) {
+    return simulate_with_waiver(given, asked, simulate);
+  };
   const Planner planner = [&](const Query& query) {
-    return judged_question(query.inputs, query.request, usage_code, simulate);
+    return judged_question(query.inputs, query.request, usage_code, with_waiver);
   };
   request.budget = std::make_shared<WorkBudget>();
   const Query query{std::move(inputs), std::move(request)};
