@@ -16,7 +16,7 @@ ballast_script_test(operator/fdb-peers operator operator/fdb_peers_test.py --bin
 ballast_script_test(operator/fdb-fixes operator operator/fdb_fixes_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/empty-nodes operator operator/empty_nodes_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-copies operator operator/fdb_copies_test.py --bin "${CMAKE_BINARY_DIR}/bin")
-foreach(name advice answers arguments free_text goals hidden_values hints inputs pipelines prerequisites printed_paths quotas successors unattended written_files)
+foreach(name advice answers arguments assumed_health empty_dirs free_text goals hidden_values hints image_credentials inputs pipelines prerequisites printed_paths quotas successors unattended written_files)
   ballast_script_test(operator/${name} operator operator/${name}_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 endforeach()
 # Independent models of the operators' plans; longer with BALLAST_LONG=1.
