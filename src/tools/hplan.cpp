@@ -9,6 +9,7 @@
 #include "ganeti/backend/text.hpp"
 #include "ganeti/cli/plan_check.hpp"
 #include "ganeti/driver/delivery.hpp"
+#include "operators/engine/earlier_values.hpp"
 #include "plan/match.hpp"
 #include "report/document_page.hpp"
 #include "report/formats.hpp"
@@ -46,6 +47,10 @@ struct CommandLine {
   int made = 0;                       ///< steps up to this number are said to be made
   bool is_strict = false;             ///< resume: all or nothing
   bool quiet_if_nothing = false;
+
+  [[nodiscard]] bool shows_values() const {
+    return contains(planner_options, "show-values", &cli::GivenOption::name);
+  }
 };
 
 const cli::Usage& usage() {
@@ -248,6 +253,7 @@ class Run {
         !settled)
       return failure(settled.error());
     seal_holds_ = read->seal_holds;
+    if (!given_.shows_values()) earlier_.add(read->plan);
     if (!seal_holds_) {
       streams_.err(fmt::format(
           "hplan: {}: warning: the file was edited after it was written (checksum mismatch)\n",
@@ -258,7 +264,8 @@ class Run {
     if (command == "show") {
       // A plan of another release would otherwise gain or lose keys, and get another checksum.
       const cli::PlanOutput& output = given_.output;
-      if (seal_holds_ && output.is_json() && !output.rate_mib && output.parallel == 0) {
+      if (seal_holds_ && output.is_json() && !output.rate_mib && output.parallel == 0 &&
+          earlier_.hidden(read->plan) == read->plan) {
         streams_.out(*text);
         return cli::status_of(read->plan, output);
       }
@@ -277,7 +284,8 @@ class Run {
   }
 
  private:
-  int failure(const Error& error) {
+  int failure(Error error) {
+    error.message = earlier_.hidden(std::move(error.message));
     return cli::report_failure(streams_, "hplan", error, given_.output.is_json());
   }
 
@@ -288,7 +296,8 @@ class Run {
   }
 
   int print_plan(plan::Plan plan) {
-    return cli::print_plan(with_checksum_result(std::move(plan)), given_.output, streams_);
+    return cli::print_plan(with_checksum_result(earlier_.hidden(std::move(plan))), given_.output,
+                           streams_);
   }
 
   int against_snapshot(const std::string& command, const plan::Plan& plan) {
@@ -409,7 +418,7 @@ class Run {
   /// The next tool of a pipeline sees only the state, so a plan that cannot finish yields none.
   int print_next_state(const plan::Plan& plan, const PlanToday& today) {
     const auto reject = [&](const std::string& cause) {
-      streams_.err(fitted("hplan: there is no state after this plan. " + cause));
+      streams_.err(fitted("hplan: there is no state after this plan. " + earlier_.hidden(cause)));
       return cli::kBlocked;
     };
     const report::Review review = report::review_of(today.plan);
@@ -422,7 +431,8 @@ class Run {
     if (!today.state)
       return failure({"a temporary drain ends in the state in which it began", {file_}});
 
-    if (level == report::Level::Unsafe) streams_.err(fitted("hplan: warning: " + verdict));
+    if (level == report::Level::Unsafe)
+      streams_.err(fitted("hplan: warning: " + earlier_.hidden(verdict)));
     warn(today.state->warnings, streams_);
     streams_.out(operators::state_stream(today.state->files));
     return cli::kDone;
@@ -434,9 +444,11 @@ class Run {
            !source.rapi_address.empty();
   }
 
-  int print_check(const plan::Plan& plan, report::PlanCheck found, plan::Plan remaining,
+  int print_check(const plan::Plan& saved, report::PlanCheck found, plan::Plan remaining,
                   report::StageProgress progress = {}) {
-    const plan::Plan rest = with_checksum_result(std::move(remaining));
+    const plan::Plan plan = earlier_.hidden(saved);
+    const plan::Plan rest = with_checksum_result(earlier_.hidden(std::move(remaining)));
+    found = earlier_.hidden(std::move(found));
     found.seal_holds = seal_holds_;
     const report::Recheck recheck(plan, found, rest, progress);
     streams_.out(text_of(plan, recheck));
@@ -466,6 +478,7 @@ class Run {
   cli::Streams& streams_;
   ganeti::cli::Output output_;
   bool seal_holds_ = true;
+  engine::EarlierValues earlier_;
 };
 
 /// What is no plan has fewer forms.
@@ -527,7 +540,9 @@ int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {
           given.quiet_if_nothing &&
           (given.output.format == Format::Text || given.output.format == Format::Brief ||
            contains(given.typed, "quiet-if-nothing", &cli::GivenOption::name));
-      return run_diff(words[1], words[2], given.settings, given.output, is_quiet, streams);
+      return run_diff(words[1], words[2], given.settings, given.output,
+                      {.quiet_if_nothing = is_quiet, .shows_values = given.shows_values()},
+                      streams);
     }
     return wrong_usage(given, "expected two plans or two snapshots", streams);
   }

@@ -5,6 +5,7 @@
 #include "core/strings.hpp"
 #include "ganeti/driver/load.hpp"
 #include "ganeti/driver/output.hpp"
+#include "operators/engine/earlier_values.hpp"
 #include "report/document_page.hpp"
 #include "report/formats.hpp"
 
@@ -231,7 +232,7 @@ class Differ {
         streams_(streams),
         output_(streams, "hplan", "hplan", output.format) {}
 
-  int run(const std::string& first_file, const std::string& second_file, bool quiet_if_nothing) {
+  int run(const std::string& first_file, const std::string& second_file, DiffOptions options) {
     const auto first = read(first_file);
     if (!first) return first.error();
     const auto second = read(second_file);
@@ -254,9 +255,15 @@ class Differ {
     if (!diff.is_of_plans) diff.summary_end.clear();
     compare_conditions(*first, *second, diff);
     // A file sends no mail, and would otherwise keep the differences of an earlier run.
-    if (quiet_if_nothing && diff.is_empty() && !wish_.file) return cli::kDone;
+    if (options.quiet_if_nothing && diff.is_empty() && !wish_.file) return cli::kDone;
 
-    streams_.out(text_of(diff, first->plan, second->plan));
+    engine::EarlierValues earlier;
+    if (diff.is_of_plans && !options.shows_values) {
+      earlier.add(first->plan);
+      earlier.add(second->plan);
+    }
+    streams_.out(
+        text_of(earlier.hidden(diff), earlier.hidden(first->plan), earlier.hidden(second->plan)));
     return cli::exit_status({.has_work = !diff.is_empty()}, cli::policy_of(wish_));
   }
 
@@ -324,8 +331,8 @@ class Differ {
 
 int run_diff(const std::string& first, const std::string& second,
              const ganeti::cli::Settings& settings, const cli::PlanOutput& output,
-             bool quiet_if_nothing, cli::Streams& streams) {
-  return Differ(settings, output, streams).run(first, second, quiet_if_nothing);
+             DiffOptions options, cli::Streams& streams) {
+  return Differ(settings, output, streams).run(first, second, options);
 }
 
 }  // namespace ballast::tools

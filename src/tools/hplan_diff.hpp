@@ -9,11 +9,17 @@
 
 namespace ballast::tools {
 
+/// Each field is the option of the same name.
+struct DiffOptions {
+  bool quiet_if_nothing = false;
+  bool shows_values = false;
+};
+
 /// hplan diff: two plans, two snapshots of Ganeti (text data or allocator requests), or two states
 /// of an operator's cluster (files or folders). kDone; with --detailed-exit-code kHasChanges where
 /// they differ.
 int run_diff(const std::string& first, const std::string& second,
              const ganeti::cli::Settings& settings, const cli::PlanOutput& output,
-             bool quiet_if_nothing, cli::Streams& streams);
+             DiffOptions options, cli::Streams& streams);
 
 }  // namespace ballast::tools

@@ -36,7 +36,7 @@ def stored_plan_problems(release, run, directory):
         plan = json.loads((directory / f"stored/{name}.json").read_text())
         (directory / "resaved.json").write_text(json.dumps(as_other_tools_save_it(plan)))
         for file in (f"stored/{name}.json", "resaved.json"):
-            shown = run(f"hplan show --json --fail-on never {file}")
+            shown = run(f"hplan show --json --show-values --fail-on never {file}")
             if shown.returncode != 0 or shown.stderr or {**json.loads(shown.stdout), "seal": ""} != {**plan, "seal": ""}:
                 yield f"plan {name} ({file}) does not open whole: {shown.stderr}"
             checked = run(f"hplan check {inputs} {file}")

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """What a plan still shows and does without the values that may be passwords. free_text_test.py checks that it never has them."""
 import copy
+import hashlib
 import json
 import pathlib
 import shutil
@@ -17,7 +18,7 @@ from complete_clusters import Fdb, Tidb
 
 NOW = 1796126400
 HIDDEN = {"hidden": True}
-OLD, NEW = "first-made-up", "second-made-up"
+OLD, NEW, UNCHANGED = "first-made-up", "second-made-up", "third-made-up"
 
 
 class Rotation:
@@ -97,6 +98,31 @@ class Rotation:
         edits = ["-f", "next.yaml", "--then", *self.cluster.removal]
         self.plan(*edits, "--save-plan=plan.json")
         self.assertIn("steps are valid", self.hplan("check", "files", *edits).stdout)
+
+    def save_as_earlier_release(self, *words):
+        """Release 0.8.0 saved all values, and repeated them in its sentences."""
+        plan = json.loads(self.plan(*words, "--show-values", "--json").stdout)
+        del plan["seal"]
+        plan.update(tool_version="0.8.0", headline=f"Change the login from {OLD} to {NEW}.")
+        plan["warnings"].append({"code": "N-ADVICE", "severity": "note", "text": f'{NEW} differs from "{UNCHANGED}"'})
+        plan["seal"] = hashlib.sha256(json.dumps(plan, sort_keys=True, separators=(",", ":"), ensure_ascii=False).encode()).hexdigest()
+        (self.work / "plan.json").write_text(json.dumps(plan))
+        return plan
+
+    def test_a_plan_of_an_earlier_release_is_printed_without_its_values(self):
+        self.plan("--set=version=" + self.cluster.resource["spec"]["version"], "--save-plan=other.json")
+        for edit, given in ((["-f", "next.yaml"], ["-f", "next.yaml"]), ([self.assignment(NEW)], [])):
+            stored = self.save_as_earlier_release(*edit)
+            commands = [["show", "plan.json"], ["diff", "plan.json", "other.json"]]
+            commands += [[command, "plan.json", "files", f"--now={NOW}", *given] for command in ("check", "resume", "undo")]
+            for command in commands:
+                shown = self.run_tool("hplan", *command, "--show-values")
+                for style in (["-v"], ["--json"], ["--format=markdown", "--summary"], ["--format=html"]):
+                    done = self.run_tool("hplan", *command, *style, status=shown.returncode)
+                    self.assertNotRegex(done.stdout + done.stderr, f"{OLD}|{NEW}|{UNCHANGED}|checksum mismatch", command + style)
+            self.assertEqual(json.loads(self.run_tool("hplan", "show", "plan.json", "--json", "--show-values").stdout), stored)
+            self.assertEqual(json.loads(self.run_tool("hplan", "show", "plan.json", "--json").stdout)["verdict"], stored["verdict"])
+            self.assertIn("steps are valid", self.hplan("check", "files", *given).stdout)
 
 
 class TidbRotation(Rotation, unittest.TestCase):
