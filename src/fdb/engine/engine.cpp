@@ -63,7 +63,13 @@ PlanOptions plan_options(const engine::InputSet& inputs, const engine::Request& 
 BareManifest bare_manifest_for(const engine::InputSet& inputs, const engine::Request& request) {
   if (request.saved != nullptr) {
     const Value* coordinators = request.saved->before.find("coordinators");
-    const bool is_creation = coordinators != nullptr && *coordinators == Value::list();
+    // Earlier releases planned a creation for an edit too. If they rejected it as an edit, the
+    // saved plan must not pass now.
+    const bool was_rejected =
+        contains(request.saved->blocked, "blocked-if-running", &plan::Blocked::code) ||
+        contains(request.saved->warnings, "fails-if-running", &plan::Warning::code);
+    const bool is_creation =
+        coordinators != nullptr && *coordinators == Value::list() && !was_rejected;
     return is_creation ? BareManifest::NewCluster : BareManifest::RunningCluster;
   }
   const bool has_edit = !request.selection.sets.empty() || !request.peer_sets.empty() ||
