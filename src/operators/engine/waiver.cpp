@@ -8,7 +8,6 @@
 #include "core/collect.hpp"
 #include "core/contains.hpp"
 #include "core/strings.hpp"
-#include "report/text/words.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/verdict.hpp"
 
@@ -25,8 +24,12 @@ using WaivableProblems = std::vector<WaivableProblem>;
 WaivableProblems waivable_problems(const plan::Plan& plan) {
   WaivableProblems problems;
   for (const plan::Blocked& block : plan.blocked) {
-    problems.push_back({fmt::format("block {} {}", block.code, block.subject.name),
-                        block.cause.empty() ? block.text : block.cause});
+    // The cause can be only what the operator requires.
+    std::string clause = report::first_clause(block.cause.empty() ? block.text : block.cause);
+    if (const auto* found = block.observed.get<std::string>();
+        found != nullptr && !block.cause.contains(*found))
+      clause += fmt::format(" ({})", report::first_clause(*found));
+    problems.push_back({fmt::format("block {} {}", block.code, block.subject.name), clause});
   }
   for (const plan::Warning& warning : plan.warnings) {
     if (warning.severity == plan::Severity::Note) continue;
