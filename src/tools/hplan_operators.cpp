@@ -35,7 +35,10 @@ void add_collecting(std::vector<cli::Option>& options, const cli::Option& row,
   option.listed_for.emplace();
   if (row.is_for("hplan")) option.listed_for = {"check", "resume", "undo", "after"};
   // Every subcommand can print the values of a plan of an earlier release.
-  if (row.name == "show-values") option.listed_for.reset();
+  if (row.name == "show-values") {
+    option.group = row.group;
+    option.listed_for.reset();
+  }
   option.needs.clear();
   option.excludes.clear();
   option.apply = [&given, name = option.name](std::optional<std::string_view> value) -> Status {

@@ -181,7 +181,8 @@ void EarlierValues::add_plan(plan::Plan plan) {
         if (change.kind != plan::ChangeKind::File || !text.starts_with("--"))
           return add_value(scalar);
         values_.insert(text);
-        add_arguments(" " + text);
+        for (const std::string_view line : split(text, '\n'))
+          add_arguments(" " + std::string(line));
       });
     }
   });
