@@ -61,7 +61,7 @@ std::string complaint_of(std::string_view message, std::string_view tool);
 /// decide how an error is told (--detailed-exit-code).
 bool is_given(const std::vector<Option>& options, const std::vector<std::string>& words,
               std::string_view name);
-/// Likewise, the format that the last of --format and its synonyms asks for.
+/// Likewise, the format that --format or a synonym asks for. Of several, JSON wins.
 Format wanted_format(const std::vector<Option>& options, const std::vector<std::string>& words);
 
 /// One entry of --help: the indented `name`, and `help` wrapped in a column beside or below it.
