@@ -27,7 +27,7 @@ ballast_library(ganeti_cli ganeti/cli ballast_ganeti_driver ballast_ganeti_capac
 
 ballast_library(kube kube ballast_doc)
 ballast_library(operators_input operators/input ballast_kube nlohmann_json::nlohmann_json)
-ballast_library(operators_plan operators/plan ballast_plan)
+ballast_library(operators_plan operators/plan ballast_doc ballast_plan)
 ballast_library(operators_rules operators/rules ballast_operators_input ballast_operators_plan ballast_report)
 ballast_library(operators_judge operators/judge ballast_operators_input ballast_operators_plan ballast_report)
 ballast_library(operators_state operators/state ballast_operators_input ballast_report)

@@ -367,10 +367,20 @@ bool is_given(const std::vector<Option>& options, const std::vector<std::string>
                              [&](const Found& found) { return found.option->name == name; });
 }
 
-Format wanted_format(const std::vector<Option>& options, const std::vector<std::string>& words) {
+Format wanted_format(const Usage& usage, const std::vector<Option>& options,
+                     const std::vector<std::string>& words) {
   const std::vector<Option> table = complete_table(options);
-  Format format = Format::Text;
-  for (const Found& found : scan_words(table, words).found) {
+  const Scan scan = scan_words(table, words);
+  std::vector<std::string> notes;
+  const auto site = site_settings(usage, table, config_file_of(scan), notes).value_or({});
+  const Setting* preset = find_where(site, [&](const Setting& one) {
+    return one.name == "format" && !one.values.empty() &&
+           contains(kFormatWords, one.values.back()) &&
+           (one.command.empty() || one.command == command_of(usage, scan));
+  });
+
+  Format format = preset == nullptr ? Format::Text : format_of(preset->values.back());
+  for (const Found& found : scan.found) {
     const std::string& name = found.option->name;
     const std::string word = name == "format" ? found.value.value_or("") : name;
     if (word == "json") return Format::Json;

@@ -61,8 +61,9 @@ std::string complaint_of(std::string_view message, std::string_view tool);
 /// decide how an error is told (--detailed-exit-code).
 bool is_given(const std::vector<Option>& options, const std::vector<std::string>& words,
               std::string_view name);
-/// Likewise, the format that --format or a synonym asks for. Of several, JSON wins.
-Format wanted_format(const std::vector<Option>& options, const std::vector<std::string>& words);
+/// Likewise, the format that --format, a synonym or a default asks for. Of several, JSON wins.
+Format wanted_format(const Usage& usage, const std::vector<Option>& options,
+                     const std::vector<std::string>& words);
 
 /// One entry of --help: the indented `name`, and `help` wrapped in a column beside or below it.
 std::string help_entry(std::string_view name, std::string_view help);

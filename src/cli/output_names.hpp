@@ -8,7 +8,7 @@
 
 namespace ballast::cli {
 
-/// Fails if two options that have been applied would write the same file or directory.
+/// Fails if two options that have been applied would write the same file.
 Status check_output_names(const std::vector<Option>& options);
 
 }  // namespace ballast::cli

@@ -169,6 +169,10 @@ void Streams::fail_script(std::string_view program, int status) {
   const bool has_no_result = status == kFailed || (status == kBlocked && buffer_.empty());
   if (is_script_ && !has_printed_ && has_no_result)
     buffer_ = report::failure_to_shell(program, status);
+
+  // The script of an earlier run must not pass for this one's. Any other file may be an input.
+  if (status == kFailed && read_earlier_output(script_file_).starts_with("#!/bin/sh\n"))
+    static_cast<void>(write_file(script_file_, report::failure_to_shell(program, status)));
 }
 
 namespace {
@@ -247,7 +251,7 @@ int status_of_bad_line(const Usage& usage, const std::vector<Option>& options,
   };
   std::vector<std::string> arguments;
   const bool is_as_htools = is_ganeti_tool(usage.tool) &&
-                            wanted_format(options, words) == Format::Text &&
+                            wanted_format(usage, options, words) == Format::Text &&
                             !scan_options(usage, options, words, arguments) &&
                             std::ranges::none_of(words, asks_for_detail);
   return is_as_htools ? kSyntaxErrorOfHtools : kFailed;
@@ -262,7 +266,7 @@ Opening open_command_line(const Usage& usage, const std::vector<Option>& options
   if (!parsed) {
     const int status = status_of_bad_line(usage, options, words);
     streams.err(parsed.error().message);
-    const Format format = wanted_format(options, words);
+    const Format format = wanted_format(usage, options, words);
     streams.expect(format);
     if (format == Format::Json) {
       Error told = parsed.error();

@@ -55,6 +55,8 @@ class Streams {
   /// Says in which format the result will be printed. If that is a script, a run that fails prints
   /// a script that fails too, because a pipe into the shell hides the status of the tool.
   void expect(Format format) { is_script_ = format == Format::Shell; }
+  /// The same for a script that goes to a file of its own. Empty once the script is written.
+  void expect_script_in(std::string file) { script_file_ = std::move(file); }
   /// Puts that script in the place of the output, if the run has ended with `status` and needs it.
   void fail_script(std::string_view program, int status);
   /// What is still buffered, taken out.
@@ -76,6 +78,7 @@ class Streams {
   bool has_printed_ = false;
   int output_error_ = 0;
   std::optional<std::string> file_;
+  std::string script_file_;
   Readers file_readers_ = Readers::Owner;
 };
 

@@ -129,6 +129,7 @@ Status change_locked(const fs::path& directory,
 
   Status result = stage_files(directory, staging, *change);
   if (result) result = move_all(moves_of(directory, staging, *change));
+  for (const auto& file : change->files) keep_output((directory / file.first).string());
   std::error_code ignored;
   fs::remove_all(staging, ignored);
   return result;

@@ -48,6 +48,7 @@ std::unexpected<FileError> failure(int error_number) {
 struct Inputs {
   bool is_guarded = false;
   std::set<std::pair<dev_t, ino_t>> files;
+  std::set<std::string> kept_outputs;
 };
 
 Inputs& inputs() {
@@ -242,6 +243,9 @@ std::expected<void, FileError> write_file_raw(const std::string& path, std::stri
                                               Readers readers) {
   const mode_t new_mode = readers == Readers::Owner ? 0600 : 0666;
   if (path != "-" && is_input(path)) return std::unexpected(FileError{EEXIST, false, true});
+  if (const auto& kept = inputs().kept_outputs; !kept.empty() && kept.contains(output_target(path)))
+    return std::unexpected(FileError{
+        .error_number = EEXIST, .cause = "is another output of this run; choose another name"});
   if (const auto descriptor = descriptor_named(path)) return write_fully(*descriptor, content);
   if (is_not_regular(path)) return write_through(path, content, new_mode);
   const std::string target = resolved(path);
@@ -256,11 +260,14 @@ std::expected<void, FileError> write_file_raw(const std::string& path, std::stri
 std::string output_target(const std::string& path) {
   if (const auto descriptor = descriptor_named(path))
     return "/dev/fd/" + std::to_string(*descriptor);
-  // The slash at the end of a directory's name is not part of it.
   std::error_code error;
-  const auto target = std::filesystem::weakly_canonical(
-      std::filesystem::absolute(resolved(path), error) / "", error);
-  return error ? path : (target / "").string();
+  const auto target =
+      std::filesystem::weakly_canonical(std::filesystem::absolute(resolved(path), error), error);
+  return error ? path : target.string();
+}
+
+void keep_output(const std::string& path) {
+  if (inputs().is_guarded) inputs().kept_outputs.insert(output_target(path));
 }
 
 Status check_writable(const std::string& path) {

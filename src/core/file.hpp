@@ -60,6 +60,9 @@ std::expected<void, FileError> write_file_raw(const std::string& path, std::stri
 /// Equal for two names if a write to either goes to the same place.
 std::string output_target(const std::string& path);
 
+/// Once inputs are guarded, no later write of this run replaces this output either.
+void keep_output(const std::string& path);
+
 /// Fails if `path` is a directory, a read-only file, or an input of this run (see guard_inputs).
 /// It writes nothing, so a caller can check several files before it replaces the first.
 Status check_writable(const std::string& path);

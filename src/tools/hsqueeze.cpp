@@ -104,7 +104,8 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
       output.say(ganeti::cli::squeeze_commands(plan, delivery));
   };
   if (settings.execute && !executes && !plan.is_idle()) {
-    say_commands({});
+    // The error tells the user to run them instead.
+    say_commands({.status = ballast::cli::kDone});
     return output.with_hint(
         output.fail_with("hsqueeze: Execution of commands possible only on LUXI"),
         "-X needs -L on the master node. -C prints the commands instead.");

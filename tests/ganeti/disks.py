@@ -81,7 +81,7 @@ class Tiers(unittest.TestCase):
         words = "hcheck", "-t", "-", "--what-if", "tier=db:hdd,from=ssd"
         least = {one["what"]: one.get("left") for one in harness.plan(*words, input=start)["weakest"]}
         self.assertEqual(least["free space"], (20 * GIB - 2 * METADATA_MIB) << 20)
-        self.assertEqual(codes(harness.plan(*words, "-O", "b", input=start, status=1), "blocked"), {"NO_ROOM"})
+        self.assertEqual(codes(harness.plan(*words, "-O", "b", input=start, status=3), "blocked"), {"NO_ROOM"})
 
     def test_one_disk(self):
         start, end = (snapshot(db=("a", (600, "hdd"), (20, group), (10, "hdd"))) for group in ("hdd", "ssd"))
@@ -142,7 +142,7 @@ class Growth(unittest.TestCase):
         for disks, count in (("50g@ssd+100g@hdd", 2 + 8 + 8), ("50g@ssd+400g@hdd", 2 + 2 + 2)):
             report = harness.plan("hspace", "-t", "-", "--disk-template=plain", "--no-capacity-checks", f"--standard-alloc={disks},1g,1", input=text)
             self.assertEqual(report["summary"]["standard_instances"], count)
-        for disks, status in (("390g@ssd+900g@hdd", 0), ("900g@ssd+390g@hdd", 1), ("250g@ssd,disk=250g@ssd", 1), ("1g@nvme", 1)):
+        for disks, status in (("390g@ssd+900g@hdd", 3), ("900g@ssd+390g@hdd", 1), ("250g@ssd,disk=250g@ssd", 1), ("1g@nvme", 1)):
             harness.run("hbal", "-t", "-", "--make-room", f"memory=1g,disk={disks}", input=text, status=status)
 
     def test_room_is_promised_only_where_it_was_checked(self):
@@ -214,7 +214,7 @@ class Growth(unittest.TestCase):
 class SmallFaults(unittest.TestCase):
     def test_an_error_is_json_only_on_request(self):
         text = snapshot(**{f"vm{node}": (node, (900, "hdd")) for node in "abc"}).replace("|N|g|", "|M|g|", 1)
-        self.assertEqual(harness.run("hroller", "-t", "-", "--format=shell", input=text, status=1).stdout, "")
+        self.assertEqual(harness.run("hroller", "-t", "-", "--format=markdown", input=text, status=1).stdout, "")
         self.assertEqual(harness.plan("hroller", "-t", "-", input=text, status=1)["kind"], "error")
 
     def test_nic_mode_ext(self):

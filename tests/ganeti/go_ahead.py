@@ -114,10 +114,10 @@ class GoAhead(MasterTest):
         for name in master.nodes:
             master.add(f"{name}-vm", "rbd", [name], [(1024, "xenvg")], 512)
         commands = self.succeed("hsqueeze", "-C", "--target-resources=0", master=master).stdout
-        for status in (0, 1):
-            stand_ins = f"shopt -s expand_aliases; alias gnt-instance='exit_with {status}' gnt-node=echo socat=: test=:; exit_with() {{ return $1; }}\n"
+        for failing in ("nothing", "gnt-instance", "test"):
+            stand_ins = f"shopt -s expand_aliases; alias gnt-instance=: gnt-node=echo socat=: test=: {failing}=false\n"
             done = subprocess.run(["/bin/bash"], input=stand_ins + commands, capture_output=True, text=True, check=False, env={"PATH": str(self.work)})
-            self.assertEqual((done.returncode, "power -f off" in done.stdout), (status, status == 0), commands)
+            self.assertEqual((done.returncode == 0, "power -f off" in done.stdout), (failing == "nothing",) * 2, commands)
 
     def test_a_script_follows_the_stop_file_and_the_first_job_group(self):
         plan = json.loads(self.succeed("hbal", "-t", OFFICE, "--json").stdout)

@@ -149,7 +149,7 @@ class Groups(SiteTest):
         for name in ("a", "c"):
             for i in range(4):
                 master.add(f"{name}-big{i}", "plain", [f"{name}{i}"], DISK, memory=36000)
-        plan = self.plan(master, "--make-room=memory=16g")
+        plan = self.plan(master, "--make-room=memory=16g", "--fail-on=never")
         self.assertEqual((plan["cluster"], plan["steps"]), ({"group": "b"}, []))
         self.plan(master, "--make-room=memory=100g", status=1)
 

@@ -37,11 +37,16 @@ class OutputNames(unittest.TestCase):
     def test_two_outputs_with_one_name_are_an_error(self):
         lines = [f"{HBAL} --save-plan log --report log", f"{HBAL} --output ./log --metrics link", f"{HBAL} -Clog --output {self.work}/log",
                  f"{HBAL} -S state --save-plan state.balanced", f"{HBAL} --save-plan - --report /dev/stdout",
-                 f"{HTIDB} --save-plan log --report log", f"{HTIDB} --stages state --write-state state/", f"BALLAST_METRICS=log {HTIDB} --output log"]
+                 f"{HTIDB} --save-plan log --report log", f"BALLAST_METRICS=log {HTIDB} --output log"]
         for line in lines:
             done = self.shell(line)
             self.assertEqual((done.returncode, [path.name for path in self.work.iterdir()]), (1, ["link"]), line)
             self.assertIn("both write to", done.stderr)
+
+    def test_a_file_of_a_written_directory_stays(self):
+        done = self.shell(f"{HTIDB} --write-state state --output state/current.yaml")
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("TidbCluster", (self.work / "state/current.yaml").read_text())
 
     def test_several_outputs_may_be_discarded(self):
         self.assertEqual(self.shell(f"{HBAL} --save-plan /dev/null --report /dev/null --output /dev/null").returncode, 0)
@@ -51,6 +56,9 @@ class OutputNames(unittest.TestCase):
             (self.work / "script.sh").write_text("exit 0\n")
             self.assertEqual(self.shell(f"{line} --format shell --output script.sh; sh script.sh").returncode, 1, line)
             self.assertEqual(self.shell(f"{line} --format shell --mistyped | sh").returncode, 1, line)
+            self.assertEqual(self.shell(f"BALLAST_FORMAT=shell {line} --mistyped | sh").returncode, 1, line)
+        self.assertIn("has not made a plan", self.shell(f"{HBAL} -Cscript.sh; {HBAL} -O mistyped -Cscript.sh; sh script.sh").stderr)
+        self.assertEqual(self.shell(f"echo notes >log; {HBAL} -O mistyped -Clog; cat log").stdout, "notes\n")
         self.assertEqual(self.shell(f"{HBAL} --format shell --output missing/script.sh | sh").returncode, 1)
 
 

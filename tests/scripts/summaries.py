@@ -267,11 +267,11 @@ class Grammar(WithScratch):
                                (["--allow-unsafe", "--verb", "--output", "plan.txt"], "^$")):
             self.assertRegex(harness.run("htidb", "plan", "--current", LEDGER, *words, cwd=self.scratch).stderr, warning)
 
-    def test_a_creation_says_what_the_edit_does_to_a_running_cluster(self):
+    def test_an_edit_of_a_manifest_is_judged_for_a_running_cluster(self):
         (self.scratch / "new.yaml").write_text(json.dumps({"apiVersion": "apps.foundationdb.org/v1beta2", "kind": "FoundationDBCluster",
                                                            "metadata": {"name": "a"}, "spec": {"version": "7.3.43", "storageServersPerDisk": 1}}))
         command = ("hfdb", "plan", "--current", self.scratch, "--set", "version=7.1.67", "--fail-on", "danger")
-        self.assertIn('"blocked": the operator does not downgrade', harness.plan(*command, status=3)["blocked"][0]["text"])
+        self.assertIn("the operator does not downgrade", harness.plan(*command, status=3)["blocked"][0]["text"])
         self.assertEqual(1, prose(*command).count("is read as"))
 
 
@@ -323,7 +323,7 @@ class Status(WithScratch):
         stores, _ = json.JSONDecoder().raw_decode((LEDGER / "pd.json").read_text())
         for store in stores["stores"]:
             store["status"].update(capacity="2000GiB", available="1750GiB")
-        inputs = ("--current", LEDGER, "--pd", self.scratch / "stores.json", *NOW)
+        inputs = (LEDGER / "cluster.yaml", LEDGER / "pods.yaml", "--pd", self.scratch / "stores.json", *NOW)
         for state, verdict in (("Up", "unchecked"), ("Offline", "caution")):
             stores["stores"][5]["store"]["state_name"] = state
             (self.scratch / "stores.json").write_text(json.dumps(stores))

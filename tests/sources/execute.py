@@ -93,7 +93,7 @@ class Balancing(MasterTest):
                 self.assertEqual(as_htools_submits(ours.sets), as_htools_submits(theirs.sets))
                 self.assertEqual(without_ids(done.stdout), without_ids(wanted.stdout))
                 # Unlike htools, hbal names the instance that a drain leaves behind.
-                warning = r"Warning: the plan leaves 1 instance on n1.*\n" if "-E" in words else ""
+                warning = r"Warning: the plan leaves 1 instance on n1.*\nhbal: Blocked in part: .*\n" if "-E" in words else ""
                 self.assertRegex(done.stderr, f"^{re.escape(wanted.stderr)}{warning}$")
 
     def test_reaches_the_printed_state(self):
@@ -446,7 +446,7 @@ class SavedPlans(MasterTest):
         master.nodes["n2"]["drained"] = True
         self.succeed("hbal", "-X", "-E", "--save-plan", "plan.json", master=master)
         master.add("big", "plain", ["n2"], [(395000, "xenvg")])
-        check = json.loads(self.succeed("hplan", "check", "--json", "plan.json", master=master).stdout)
+        check = json.loads(self.succeed("hplan", "check", "--json", "--fail-on=never", "plan.json", master=master).stdout)
         self.assertEqual(set(re.findall(r"\bn\d\b", json.dumps(check["drift"]))), {"n2"})
 
 

@@ -97,7 +97,7 @@ class Flags(unittest.TestCase):
             cluster["status"] = {component: {"stores": stores}}
             for flag, words, count in (("-auto-failover", [], 1), ("--auto-failover=0", [], 0), ("-auto-failover=false", ["--auto-failover=true"], 1),
                                        (f"-{component}-failover-period=1h30m", [], 0)):
-                self.assertEqual(len(subjects(plan(*words, current=cluster, kube=operator(flag)), "failover-mark")), count, (component, flag))
+                self.assertEqual(len(subjects(plan(*words, current=cluster, desired=cluster, kube=operator(flag)), "failover-mark")), count, (component, flag))
 
     def test_delete_slots(self):
         desired = edited(edited(tidb_cluster(), "spec.tikv.replicas", 3), ["metadata", "annotations", "tikv.tidb.pingcap.com/delete-slots"], "[1]")

@@ -181,12 +181,16 @@ std::vector<std::string> all_lines(const SqueezePlan& plan) {
       return fmt::format("gnt-node {} {}{}", before, shell_operand(node.alias), after);
     };
   };
+  // These are lists with &&, whose failures set -e ignores.
+  const auto or_exit = [](auto command) {
+    return [=](const Node& node) { return command(node) + " || exit 1"; };
+  };
   if (!plan.expansions.empty()) add("Power", plan.to_power_on, gnt_node("power -f on"));
-  if (!plan.to_power_on.empty()) add("Online", plan.to_power_on, online_command);
+  if (!plan.to_power_on.empty()) add("Online", plan.to_power_on, or_exit(online_command));
   append_all(lines, move_lines(plan));
   if (plan.to_power_off.empty()) return lines;
   add("Tagging", plan.to_power_off, gnt_node("add-tags", " htools:standby:auto"));
-  add("Offline", plan.to_power_off, offline_command);
+  add("Offline", plan.to_power_off, or_exit(offline_command));
   add("Power", plan.to_power_off, gnt_node("power -f off"));
   return lines;
 }

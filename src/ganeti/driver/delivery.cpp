@@ -168,6 +168,7 @@ std::string script_of(plan::Plan plan, const DeliveryOptions& options, const Out
 OrExit<void> write_script(const std::string& script, const std::string& file, Output& output) {
   if (const auto written = write_file_raw(file, script); !written)
     return std::unexpected(output.fail_on_file(file, written.error()));
+  output.note_script_written();
   output.say(fmt::format("The commands have been written to file '{}'\n", file));
   return {};
 }

@@ -218,6 +218,7 @@ OrExit<std::vector<std::string>> read_command_line(const Frame& frame, Settings&
   if (opening.status) return std::unexpected(*opening.status);
   drop_unused_storage_default(settings.source, invocation.words);
   streams.expect(settings.output.format);
+  if (settings.output.writes_script()) streams.expect_script_in(*settings.output.commands_file);
   if (const auto& file = settings.output.output_file) streams.write_to(*file, Readers::ByUmask);
   const bool takes_arguments = !frame.completion_of_arguments.empty() || frame.hides_arguments;
   if (!opening.arguments.empty() && !takes_arguments) {

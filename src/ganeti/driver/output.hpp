@@ -34,6 +34,7 @@ class Output {
   /// "ROLE: TEXT" on standard error, where no script can expect the reference's bytes: on a
   /// terminal, or beside a form of ours.
   void hint(std::string_view text);
+  void note_script_written() { streams_.expect_script_in(""); }
   void erase_progress() { streams_.erase_err_line(); }
   void flush() { streams_.flush(); }
   /// Whether a flush has failed. The run then ends with status 1.

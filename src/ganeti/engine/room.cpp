@@ -167,15 +167,19 @@ Result<MovePlan> room_for_new(const MoveProblem& problem, const aim::RoomForNew&
   const bool fits_already = made.plan.steps.empty();
   const std::string nodes =
       joined(made.nodes, ":", [&](NodeId node) { return cluster[node].alias; });
-  const std::string text = fmt::format("An instance with {} fits {} on {}.", wanted.description,
-                                       fits_already ? "already" : "then", nodes);
-  MovePlan found{
-      .result = std::move(made.plan), .notes = {{"ROOM", text}}, .is_settled = fits_already};
-  if (is_accepted) return found;
+  const std::string place = fmt::format("fits {} on {}", fits_already ? "already" : "then", nodes);
+  MovePlan found{.result = std::move(made.plan), .is_settled = fits_already};
+  if (is_accepted) {
+    found.notes.push_back(
+        {"ROOM", fmt::format("An instance with {} {}.", wanted.description, place)});
+    return found;
+  }
 
   plan::Blocked& blocked = found.blocked.emplace_back();
   blocked.code = "ROOM_REJECTED";
-  blocked.text = "hail would reject the instance, because some node could then not be evacuated";
+  blocked.cause = "hail would reject the instance";
+  blocked.text = fmt::format("{}: it {}, but some node could then no longer be evacuated",
+                             blocked.cause, place);
   blocked.remedies.push_back(
       {fmt::format("add capacity, or accept that risk and create the instance with gnt-instance "
                    "add -n {}",

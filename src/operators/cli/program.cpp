@@ -32,8 +32,7 @@ class Run {
   int run(const std::vector<std::string>& words) {
     const auto parsed = cli::parse_with_origins(usage_, options_, words, output_.inherited);
     if (!parsed) {
-      if (const Format format = cli::wanted_format(options_, words); format != Format::Text)
-        output_.format = format;
+      output_.format = cli::wanted_format(usage_, options_, words);
       streams_.expect(output_.format);
       return wrong_usage(cli::complaint_of(parsed.error().message, program_.tool));
     }

@@ -119,7 +119,7 @@ Value assigned_value(const std::string& assignment) {
   return documents->empty() ? Value() : classified("spec." + path, documents->front().to_value());
 }
 
-Assignments recorded_assignments(const plan::Plan& plan, std::string_view option) {
+Assignments stored_assignments(const plan::Plan& plan, std::string_view option) {
   const Value* recorded = plan.options.find(option);
   const auto* list = recorded == nullptr ? nullptr : recorded->get<ValueList>();
   return mapped(list == nullptr ? ValueList() : *list,
@@ -189,7 +189,7 @@ void EarlierValues::add_plan(plan::Plan plan) {
 
   // The plan does not say which assignments the user has typed, and which a goal has copied.
   for (const std::string_view option : kAssignmentOptions) {
-    for (const std::string& assignment : recorded_assignments(plan, option))
+    for (const std::string& assignment : stored_assignments(plan, option))
       add_value(assigned_value(assignment));
   }
   for (const std::string& assignment : proposed_assignments(plan)) {
@@ -374,7 +374,7 @@ void EarlierValues::hide_assignments(plan::Plan& plan) const {
 
   // A check of the printed plan asks for the missing assignments.
   for (const std::string_view option : kAssignmentOptions) {
-    Assignments recorded = recorded_assignments(plan, option);
+    Assignments recorded = stored_assignments(plan, option);
     if (std::erase_if(recorded, [&](const std::string& one) { return has_hidden_text({one}); }) > 0)
       plan.options.set(option, text_list(recorded));
   }

@@ -15,20 +15,19 @@ namespace {
 
 /// The field of the manifest that the values can come from. None if the operator makes them up.
 std::optional<std::string> field_of_values(const plan::Change& change) {
-  using Kind = plan::ChangeKind;
   static const auto kOwnArguments = split(
       "cluster_file datadir listen_address locality_data_hall locality_dcid locality_dns_name "
       "locality_instance_id locality_machineid locality_process_id locality_zoneid logdir loggroup "
       "public_address seed_cluster_file",
       ' ');
   switch (change.kind) {
-    case Kind::Field:
+    case plan::ChangeKind::Field:
       return change.path;
-    case Kind::File:
+    case plan::ChangeKind::File:
       if (change.owner == "cluster-file") return std::nullopt;
       return change.owner;
-    case Kind::Argument:
-    case Kind::FileArgument:
+    case plan::ChangeKind::Argument:
+    case plan::ChangeKind::FileArgument:
       if (contains(kOwnArguments, change.key)) return std::nullopt;
       return "customParameters." + change.key;
     default:

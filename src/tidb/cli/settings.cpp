@@ -178,9 +178,9 @@ cli::OptionTable operator_rows(Options& s) {
 cli::OptionTable file_rows(Settings& s, Options& own) {
   using cli::kPlanOutputHeading;
   return {
-      Option{"stages", "plan kubectl", cli::common(kPlanOutputHeading), InPlan::No, cli::field::text(s.output.stage_directory, "DIR", "dir").as_output(),
+      Option{"stages", "plan kubectl", cli::common(kPlanOutputHeading), InPlan::No, cli::field::text(s.output.stage_directory, "DIR", "dir"),
        "also write the manifests to apply, one for each stage"}.for_one_cluster(),
-      {"write-state", "plan (hplan)", kPlanOutputHeading, InPlan::No, cli::field::text(s.output.state_directory, "DIR", "dir").as_output(),
+      {"write-state", "plan (hplan)", kPlanOutputHeading, InPlan::No, cli::field::text(s.output.state_directory, "DIR", "dir"),
        "also write the state after the plan, as input files for htidb"},
       Option{"stop-after", "plan (hplan)", kPlanOutputHeading, InPlan::No, cli::field::integer(s.request.stop_after, "N", {0, kMany}),
        "for --write-state: after N steps instead of all"}.needing("write-state"),

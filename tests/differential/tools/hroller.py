@@ -8,4 +8,6 @@ WRONG = [["extra"], ["-O", "nowhere"], ["-G", "nowhere"], ["--node-tags="], ["-z
 
 
 def case(seed):
+    if seed % 5 in (0, 3):
+        return simple.healthy_case("hroller", seed, OPTIONS)
     return simple.case("hroller", seed, OPTIONS, WRONG, always=[["-f"]])

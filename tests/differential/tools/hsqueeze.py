@@ -7,4 +7,6 @@ WRONG = [["extra"], ["--minimal-resources=x"], ["--target-resources="], ["-q"], 
 
 
 def case(seed):
+    if seed % 5 in (0, 3):
+        return simple.healthy_case("hsqueeze", seed, OPTIONS)
     return simple.case("hsqueeze", seed, OPTIONS, WRONG)

@@ -150,12 +150,12 @@ TEST_CASE("open_command_line serves the generic options and errors") {
   CHECK(Pipes::arrived(pipes.out[0]) == version_text("hbal"));
   CHECK(Pipes::arrived(pipes.err[0])
             .starts_with("Command line error: unrecognized option `--foo'\n\nRun 'hbal --help'"));
-  CHECK(open({"--foo", "--json"}).status == 2);
+  CHECK(open({"--foo", "--json"}).status == 1);
   streams.flush();
   CHECK(Pipes::arrived(pipes.out[0]) ==
         "{\n  \"kind\": \"error\",\n  \"format\": \"ballast-error\",\n  \"version\": 1,\n  "
         "\"tool\": \"hbal\",\n"
-        "  \"message\": \"Command line error: unrecognized option `--foo'\",\n  \"exit\": 2\n}\n");
+        "  \"message\": \"Command line error: unrecognized option `--foo'\",\n  \"exit\": 1\n}\n");
 }
 
 TEST_CASE("report_failure names tool and place") {

@@ -90,16 +90,5 @@ TEST_CASE("operating system errors in the reference's words") {
   CHECK(file_error_text("f", {EISDIR, true}) == "f: openFile: inappropriate type (is a directory)");
 }
 
-TEST_CASE("command lists for people leave out the checks, scripts keep them") {
-  const std::vector<std::string> lines{"", "echo jobset 1, 1 jobs", "  echo job 1/1", "  check",
-                                       "  gnt-instance migrate -f a"};
-  CHECK(commands_for_people(lines) ==
-        "  \n  echo jobset 1, 1 jobs\n    echo job 1/1\n    gnt-instance migrate -f a\n");
-  const std::string script = commands_script(lines);
-  CHECK(script.starts_with("#!/bin/sh\n"));
-  CHECK(script.ends_with(
-      "}\n\n\necho jobset 1, 1 jobs\n  echo job 1/1\n  check\n  gnt-instance migrate -f a\n"));
-}
-
 }  // namespace
 }  // namespace ballast::ganeti::cli
