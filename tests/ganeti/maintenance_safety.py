@@ -177,7 +177,7 @@ class Squeezing(MasterTest):
         commands = output("hsqueeze", text, "-C").partition("Commands to run:")[2]
         ganeti_scripts.install_stand_ins(self.work)
         model = takeovers.Cluster(text)
-        # Pasted commands go on after an error, so a failed migration must not lead to a power cut.
+        # A failed migration must not lead to a power cut.
         for failing, off in (("", ["b3"]), ("test3", [])):
             cluster = fake_ganeti.Cluster([fake_ganeti.Node(name, offline=node.is_off, powered=not node.is_off) for name, node in model.nodes.items()],
                                           [fake_ganeti.Instance(one.name, one.primary, "", one.template) for one in model.instances.values()])

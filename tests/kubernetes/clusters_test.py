@@ -297,7 +297,7 @@ class Clusters(ReadOnlyTest):
         self.assertEqual((done.returncode, done.stdout, done.stderr), (0, "", ""))
         for option in (["--set", "tikv.replicas=4"], ["--save", self.saved], ["-o", "shell"], ["--report", self.saved]):
             done = self.plugin("plan", "-n", "db", *option)
-            self.assertEqual((done.returncode, done.stdout), (1, ""))
+            self.assertEqual((done.returncode, done.stdout.splitlines()[-1:]), (1, ["exit 1"] * ("shell" in option)))
             self.assertIn("name one of tc/cart, tc/shop", done.stderr)
 
     def test_health_from_cron(self):

@@ -72,7 +72,7 @@ class OneObject(WithFiles):
     def test_it_never_matches_without_evidence(self):
         for tool, sample, _ in SAMPLES:
             export = self.file(f"{tool}/cluster.yaml", export_of(sample))
-            others = [path for path in sample.iterdir() if path.name not in ("cluster.yaml", "pods.yaml")]
+            others = [path for path in sample.iterdir() if path.name not in ("cluster.yaml", "pods.yaml", "pd.json", "status.json")]
             for words in ([export], ["--current", export], ["-"], [export.parent], [export, *others]):
                 self.assertIn("nothing to compare", harness.run(tool, "plan", *words, input=export.read_text(), status=1).stderr)
             self.assertEqual(outcome(tool, "plan", export, sample / "pods.yaml")["verdict"], "unchanged")

@@ -110,7 +110,7 @@ class Interrupted(ScriptTest):
         for running in (True, False):
             start = cluster_of(Instance("db", "n1", "n2", "drbd", running, [Disk("xenvg", 1024, "db")]))
             # One move leaves a disk on an offline node, so the script ends as an unfinished task.
-            self.check_every_command(self.on(start, "hbal", "-O", "n1", "-O", "n2", "-l", "1"), start, status=3)
+            self.check_every_command(self.on(start, "hbal", "-O", "n1", "-O", "n2", "-l", "1", status=3), start, status=3)
 
     def test_changes_by_somebody_else(self):
         now = cluster_of(one := Instance("db", "n1", "n2", "drbd", disks=[Disk("xenvg", 1024, "db")]))

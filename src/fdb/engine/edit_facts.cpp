@@ -85,7 +85,8 @@ engine::EditFacts edit_facts(const LoadedCluster& cluster, std::span<const Simul
   engine::EditFacts facts{
       .objects = {edited_object(loaded)},
       .shows_progress = loaded.snapshot.given.pods && loaded.snapshot.given.database,
-      .shows_pods = std::ranges::any_of(loaded.snapshot.groups, has_given_pod),
+      .shows_pods = loaded.snapshot.given.database ||
+                    std::ranges::any_of(loaded.snapshot.groups, has_given_pod),
       .admission = engine::admission_of(cluster.inputs, loaded.snapshot.name_space)};
   if (plan.result == plan::Outcome::NoChange) facts.contradiction = contradicting_pod(loaded);
   for (const Loaded& peer : cluster.peers)

@@ -181,9 +181,9 @@ std::vector<std::string> all_lines(const SqueezePlan& plan) {
       return fmt::format("gnt-node {} {}{}", before, shell_operand(node.alias), after);
     };
   };
-  // These are lists with &&, whose failures set -e ignores.
+  // These are lists, whose result set -e would misjudge.
   const auto or_exit = [](auto command) {
-    return [=](const Node& node) { return command(node) + " || exit 1"; };
+    return [=](const Node& node) { return fmt::format("{{ {}; }} || exit 1", command(node)); };
   };
   if (!plan.expansions.empty()) add("Power", plan.to_power_on, gnt_node("power -f on"));
   if (!plan.to_power_on.empty()) add("Online", plan.to_power_on, or_exit(online_command));

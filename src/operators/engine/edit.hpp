@@ -35,7 +35,7 @@ struct EditFacts {
   std::vector<doc::Tree> companions{};
   plan::Peak growth{};
   bool shows_progress = false;  ///< the inputs show whether the operator has finished
-  bool shows_pods = false;      ///< the inputs list its pods or StatefulSets
+  bool shows_pods = false;      ///< the inputs list its pods, StatefulSets or running servers
   /// How the inputs contradict the desired spec. It is set only for a plan without changes.
   std::string contradiction{};
   operators::SpreadAdvice spread{};

@@ -608,10 +608,16 @@ bool InputReader::describes_cluster(const std::string& path,
 Result<InputSet> InputReader::from_arguments(InputFiles files) {
   const std::vector<std::string> arguments = std::exchange(files.arguments, {});
   FileSorter sorter(*this, files.is_fdb);
+  bool has_cluster = false;
   for (const std::string& path : arguments) {
     const bool is_directory = is_saved_input(path);
     if ((is_directory && arguments.size() == 1 && files.current.empty()) ||
         describes_cluster(path, files.desired)) {
+      if (has_cluster)
+        return fail(fmt::format("{} already describes the cluster; give a new manifest with -f",
+                                visible(files.current.front())),
+                    Place{path});
+      has_cluster = true;
       files.current.insert(files.current.begin(), path);
     } else if (Status added = is_directory ? sorter.add_further_directory(path, files.desired)
                                            : sorter.add_named(path);

@@ -189,7 +189,7 @@ engine::EditFacts edit_facts(const LoadedCluster& cluster, const Input& input,
                           .shows_progress = input.live.pods_known};
   facts.admission = engine::admission_of(cluster.inputs, namespace_of_cluster(input));
   facts.workloads = started_workloads(input, planned.outcome.steps, facts.admission);
-  facts.shows_pods = shows_workloads(input.live);
+  facts.shows_pods = shows_workloads(input.live) || input.live.store_labels_known;
   if (planned.outcome.steps.empty()) {
     facts.contradiction = contradicting_stores(input);
     if (facts.contradiction.empty()) facts.contradiction = contradicting_tls(cluster.loaded, input);

@@ -47,14 +47,14 @@ def with_rows(text, change_node, keeps_instance=lambda row: True):
 
 # hsqueeze
 
-FLAG_COMMANDS = re.compile(rb"(?m)^ *\n *echo O(ff|n)line Commands\n((?: +(?:test|socat) .*\n)+)")
+FLAG_COMMANDS = re.compile(rb"(?m)^ *\n *echo O(ff|n)line Commands\n((?: +\{ (?:test|socat) .*\n)+)")
 
 
 def flag_commands(case, reference, ours):
     """Ganeti powers off only offline nodes, and moves nothing to them. The commands of htools never change that flag."""
     def stripped(text):
         for state, lines in FLAG_COMMANDS.findall(text):
-            flagged = re.findall(rb"--offline=%s \S+ (\S+) \|\| exit 1$" % {b"ff": b"yes", b"n": b"no"}[state], lines, re.MULTILINE)
+            flagged = re.findall(rb"--offline=%s \S+ (\S+); \} \|\| exit 1$" % {b"ff": b"yes", b"n": b"no"}[state], lines, re.MULTILINE)
             if flagged != re.findall(rb"gnt-node power -f o%s (\S+)" % state, text):
                 return text
         return FLAG_COMMANDS.sub(b"", text)
