@@ -88,7 +88,8 @@ class OneObject(WithFiles):
 
     def test_the_other_exports_contradict_an_edit(self):
         template = {"spec": {"containers": [{"name": "foundationdb", "resources": {"requests": {"memory": "1Gi"}}}]}}
-        for tool, sample, edit in (("htidb", BILLING, {"tlsCluster": {"enabled": True}}), ("hfdb", ORDERS, {"processes": {"general": {"podTemplate": template}}})):
+        for tool, sample, edit in (("htidb", BILLING, {"tlsCluster": {"enabled": True}}),
+                                   ("hfdb", ORDERS, {"processes": {"general": {"podTemplate": template}}})):
             shutil.copytree(sample, self.directory / tool)
             export = export_of(sample)
             export["spec"] |= edit
@@ -137,7 +138,8 @@ class Options(WithFiles):
                                            "spec": {"maxUnavailable": 1, "selector": {"matchLabels": {"app": "web"}}}})
         for tool, sample, edit in SAMPLES:
             stream = harness.run("hplan", "after", sample, self.saved(tool, "plan", sample, edit), NOW).stdout
-            self.assertEqual(outcome(tool, "drain", "-", "--node=node-2", "--kube", budget, input=stream), outcome(tool, "drain", "-", "--node=node-2", input=stream))
+            self.assertEqual(outcome(tool, "drain", "-", "--node=node-2", "--kube", budget, input=stream),
+                             outcome(tool, "drain", "-", "--node=node-2", input=stream))
 
     def test_a_current_group_adds_to_a_directory(self):
         directory = self.file("live/current.yaml", *V2_OBJECTS[:-1]).parent

@@ -13,7 +13,8 @@ from complete_clusters import KUBECTL
 
 NOW = 1796126400
 AT_NOW = time.strftime("--now=%Y-%m-%dT%H:%M:%SZ", time.gmtime(NOW))
-FORMATS = ([], ["-v"], ["--json"], ["--format=brief", "--brief-verdict"], ["--format=markdown"], ["--format=markdown", "--summary"], ["--format=html"], ["--format=shell"])
+FORMATS = ([], ["-v"], ["--json"], ["--format=brief", "--brief-verdict"], ["--format=markdown"], ["--format=markdown", "--summary"],
+           ["--format=html"], ["--format=shell"])
 
 
 class WrittenCluster:

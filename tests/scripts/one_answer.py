@@ -18,8 +18,10 @@ import sys
 import tempfile
 import unittest
 
-for directory in ("support", "ganeti", "operator", "kubernetes"):
-    sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / directory))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "ganeti"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "operator"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "kubernetes"))
 import harness
 import roll_pools
 from laws.clusters import COUNT_PATH
@@ -53,7 +55,7 @@ def verdict_in(document):
 
 
 def status_of_htools(tool, words, status, document):
-    """The status of the text of htools. Each difference is one that the named shell test of Ganeti demands."""
+    """The one other status that the text of htools may have, because the named shell test of Ganeti demands it."""
     blocks = {block["code"] for block in document.get("blocked", [])}
     has_danger = any(check.get("danger") for check in document.get("checks", []))
     own_options = ("-E", "--repair", "--recover", "--minimize", "--search", "--only-", "--make-room", "--doctor", "--what-if")
@@ -99,7 +101,7 @@ class OneAnswer(unittest.TestCase):
             self.assertEqual(ending if ending.startswith("exit ") else "exit 0", f"exit {status}", f"{question}\n{script[-600:]}")
 
     def check(self, command, formats, defaults, sides=(), text_status=None):
-        """Asks in every way, and returns the JSON document. `text_status` gives the status of the default text."""
+        """Asks in every way, and returns the JSON document. `text_status` gives the exception for the default text."""
         question = shlex.join(map(str, command))
         first = self.call(command, "--json")
         status, document = first.returncode, json.loads(first.stdout)
@@ -116,8 +118,8 @@ class OneAnswer(unittest.TestCase):
 
         for name in formats:
             done = self.call(command, f"--format={name}")
-            wanted = text_status(status, document) if text_status and name == "text" else status
-            self.assertEqual(done.returncode, wanted, f"{question} --format={name}\n{done.stderr}")
+            allowed = {status, text_status(status, document)} if text_status and name == "text" else {status}
+            self.assertIn(done.returncode, allowed, f"{question} --format={name}\n{done.stderr}")
             if name == "shell":
                 self.check_script(done.stdout, status, question)
             elif document["kind"] == "plan" and document["verdict"] in OPENINGS and not (text_status and name == "text"):

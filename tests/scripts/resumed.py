@@ -83,13 +83,13 @@ class Interrupted(ScriptTest):
                 continue
             seen.add(snapshot_of(now))
             with self.subTest(after=words, snapshot=snapshot_of(now)):
-                rest = self.hplan("resume", plan, now, "--strict")
+                rest = self.hplan("resume", plan, now, "--strict", status=status)
                 self.assertEqual(state_of(self.finish(rest, now, status).cluster), state_of(whole.cluster))
                 self.assertIn("PARTLY_DONE", [warning["code"] for warning in json.loads(rest)["warnings"]])
-                self.hplan("check", rest, now)
-                self.hplan("check", plan, now, status=0 if words[1] == "shutdown" else 3)
+                self.hplan("check", rest, now, status=status)
+                self.hplan("check", plan, now, status=status if words[1] == "shutdown" else 3)
                 # A resumed plan can be interrupted too.
-                again = self.hplan("resume", earlier, now)
+                again = self.hplan("resume", earlier, now, status=status)
                 self.assertEqual(*([step["commands"] for step in json.loads(one)["steps"]] for one in (rest, again)))
                 earlier = rest
         return len(whole.changes) - 1
