@@ -33,7 +33,7 @@ class Live(Sources):
         (self.work / "rules.yaml").write_text(RULES)
 
     def execute(self, path, status=0):
-        self.cluster.inside(["node1/cmd", "bash", "-c", f'bash -e "$0"; [ $? = {status} ]', str(path)], cwd=self.cluster.folder)
+        self.cluster.inside(["bash", "-c", f'node1/cmd bash -e "$0"; [ $? = {status} ]', str(path)], cwd=self.cluster.folder)
 
     def repair(self):
         commands = self.work / "repair.sh"

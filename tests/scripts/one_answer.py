@@ -30,7 +30,7 @@ from random_commands import Commands
 
 REPORT_FORMATS = ["text", "brief", "markdown", "html"]
 PLAN_FORMATS = [*REPORT_FORMATS, "shell"]
-GREEDY = ["--max-length=-1", "--min-score=1e-9", "--min-gain=0.01", "--min-gain-limit=0.1", "--min-disk=0", "--threads=1"]
+GREEDY = ["--min-score=1e-9", "--min-gain=0.01", "--min-gain-limit=0.1", "--min-disk=0", "--threads=1"]
 GANETI_DEFAULTS = {
     "hbal": ["--fail-on=danger", "--timeout=60", "--priority=normal", *GREEDY],
     "hcheck": ["--fail-on=danger", "--timeout=60", "--machine-readable=no", "--parallel=1", *GREEDY],
