@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cassert>
 
 #include "core/find.hpp"
 #include "core/numbers.hpp"
@@ -211,6 +212,7 @@ DataTable sets_table(const Input& input) {
   for (const auto& [c, name] : listed_sets(input)) {
     const SetSpec* spec = input.desired.find(c, name);
     const LiveSet* live = input.live.find(c, name);
+    assert(spec != nullptr || live != nullptr);
     const SetSpec& known = spec != nullptr ? *spec : live->spec;
     const std::int64_t wished = spec == nullptr ? 0 : spec->replicas;
     const bool counts = spec != nullptr && live != nullptr;
